@@ -12,6 +12,11 @@ public interface ClientProvider {
     /** Creates a client. Does not wait for the registry. */
     MusterClient connect(ClientOptions options);
 
+    /** Like {@link #connect(ClientOptions)}, with {@linkplain MusterClient.Builder#crashDetection crash detection} if the provider has it. */
+    default MusterClient connectWithCrashDetection(ClientOptions options) {
+        return connect(options);
+    }
+
     /**
      * Returns the provider on the class path.
      *

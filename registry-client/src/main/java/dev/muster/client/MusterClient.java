@@ -379,7 +379,8 @@ public interface MusterClient extends AutoCloseable {
         private final List<String> endpoints = new ArrayList<>();
         private String clientName = ClientOptions.DEFAULT_CLIENT_NAME;
         private String namespace = ClientOptions.DEFAULT_NAMESPACE;
-        private Duration sessionTtl = ClientOptions.DEFAULT_SESSION_TTL;
+        private Optional<Duration> sessionTtl = Optional.empty();
+        private Optional<Boolean> crashDetection = Optional.empty();
         private Duration requestTimeout = ClientOptions.DEFAULT_REQUEST_TIMEOUT;
 
         private Optional<Path> diskCache = Optional.empty();
@@ -422,10 +423,23 @@ public interface MusterClient extends AutoCloseable {
 
         /**
          * Sets how long the registry keeps the session, and everything registered in it, after the last keep-alive of
-         * this process. 1 s to 1 h, 10 s by default.
+         * this process. 1 s to 1 h, 10 s by default. With a ttl from this method, {@link #crashDetection} is off by default.
          */
         public Builder sessionTtl(Duration ttl) {
-            sessionTtl = Objects.requireNonNull(ttl, "sessionTtl");
+            sessionTtl = Optional.of(Objects.requireNonNull(ttl, "sessionTtl"));
+            return this;
+        }
+
+        /**
+         * Sets whether callers stop getting the instances of this client within a second after its process has crashed, instead of after the
+         * ttl. On by default, unless {@link #sessionTtl} is set.
+         *
+         * <p>The registry takes a closed connection for a crash if the client does not return within a short grace. The instances are then
+         * {@link InstanceStatus#DOWN} until it does. Locks and numbers are not affected. Switch it off if the instances are other processes,
+         * which outlive this one. Has no effect below feature level 6.
+         */
+        public Builder crashDetection(boolean enabled) {
+            crashDetection = Optional.of(enabled);
             return this;
         }
 
@@ -496,17 +510,20 @@ public interface MusterClient extends AutoCloseable {
          * @throws IllegalArgumentException if a setting is invalid, or a TLS file cannot be used
          */
         public MusterClient connect() {
-            return ClientProvider.load()
-                    .connect(new ClientOptions(
-                            endpoints,
-                            clientName,
-                            namespace,
-                            sessionTtl,
-                            requestTimeout,
-                            diskCache,
-                            discovery,
-                            token,
-                            tls));
+            ClientOptions options = new ClientOptions(
+                    endpoints,
+                    clientName,
+                    namespace,
+                    sessionTtl.orElse(ClientOptions.DEFAULT_SESSION_TTL),
+                    requestTimeout,
+                    diskCache,
+                    discovery,
+                    token,
+                    tls);
+            ClientProvider provider = ClientProvider.load();
+            return crashDetection.orElse(sessionTtl.isEmpty())
+                    ? provider.connectWithCrashDetection(options)
+                    : provider.connect(options);
         }
     }
 }

@@ -204,7 +204,8 @@ public final class MusterServer implements AutoCloseable {
         peerRequests.serve(started);
         bridges.follow(started);
         awaitEpoch(identity.clusterId(), started);
-        RegistryServices running = RegistryServices.start(started, rpc.services(), calls, eventHistoryOptions());
+        RegistryServices running =
+                RegistryServices.start(started, rpc.services(), calls, eventHistoryOptions(), config.crashGrace());
         services = running;
         // Only now, because a node that reports readiness has to accept calls.
         health.setMember(identity.phase() == Identity.Phase.MEMBER);

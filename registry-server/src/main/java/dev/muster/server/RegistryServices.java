@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server;
 
+import dev.muster.config.node.SettingKeys;
 import dev.muster.core.Locks;
 import dev.muster.server.backup.EntryTail;
 import dev.muster.server.fleet.Fleet;
 import dev.muster.server.history.EventHistory;
+import dev.muster.server.lease.CrashDetector;
 import dev.muster.server.lease.KeepAlives;
 import dev.muster.server.lease.LeaseReaper;
 import dev.muster.server.lease.MissedChecks;
@@ -20,6 +22,7 @@ import dev.muster.server.peer.PeerCalls;
 import dev.muster.server.peer.UnreachableLeader;
 import dev.muster.server.replica.Freshness;
 import dev.muster.server.replica.Replica;
+import dev.muster.server.rpc.DisconnectReporter;
 import dev.muster.server.rpc.RpcServices;
 import dev.muster.server.rpc.service.Backend;
 import dev.muster.server.rpc.service.FleetCalls;
@@ -28,6 +31,7 @@ import dev.muster.server.rpc.service.Reads;
 import dev.muster.server.task.EventLoop;
 import dev.muster.server.task.Platform;
 import dev.muster.server.watch.WatchHub;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -43,7 +47,8 @@ public final class RegistryServices implements AutoCloseable {
     private final UnreachableLeader unreachable;
     private final EventHistory events;
 
-    private RegistryServices(Replica replica, RpcServices rpc, PeerCalls calls, EventHistory.Options options) {
+    private RegistryServices(
+            Replica replica, RpcServices rpc, PeerCalls calls, EventHistory.Options options, Duration crashGrace) {
         Platform platform = rpc.platform();
         this.leaseLoop = platform.newLoop("lease");
         this.watchLoop = platform.newLoop("watch");
@@ -63,6 +68,9 @@ public final class RegistryServices implements AutoCloseable {
                 metrics::onLeasesExpired,
                 () -> clientPortProblem().isPresent());
         KeepAlives keepAlives = KeepAlives.start(replica, reaper, leaseLoop);
+        CrashDetector crashes =
+                new CrashDetector(replica, reaper, platform, leaseLoop, crashGrace, metrics::onFalseSuspicion);
+        replica.addListener(crashes);
         Sweeper.start(replica, leaseLoop, platform::epochMillis);
         MissedChecks.start(replica, leaseLoop);
         WatchHub watches = WatchHub.start(
@@ -79,6 +87,8 @@ public final class RegistryServices implements AutoCloseable {
                         replica,
                         freshness,
                         keepAlives,
+                        crashes,
+                        new DisconnectReporter(replica, crashes, calls::reportDisconnect),
                         new LockService(replica, locks),
                         new FleetCalls(replica, fleet, reads, platform),
                         locks::watched,
@@ -96,7 +106,13 @@ public final class RegistryServices implements AutoCloseable {
     /** Starts the components. Must be called once for each replica. */
     public static RegistryServices start(
             Replica replica, RpcServices rpc, PeerCalls calls, EventHistory.Options events) {
-        return new RegistryServices(replica, rpc, calls, events);
+        return start(replica, rpc, calls, events, SettingKeys.DEFAULT_CRASH_GRACE);
+    }
+
+    /** Starts the components with this grace of crash detection; zero switches it off. */
+    static RegistryServices start(
+            Replica replica, RpcServices rpc, PeerCalls calls, EventHistory.Options events, Duration crashGrace) {
+        return new RegistryServices(replica, rpc, calls, events, crashGrace);
     }
 
     /** Names the links and the likely cause while this node leads, and no majority reaches its client port. */

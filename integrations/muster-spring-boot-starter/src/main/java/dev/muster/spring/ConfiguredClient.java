@@ -6,9 +6,12 @@ import dev.muster.config.SecretFile;
 import dev.muster.config.TokenFile;
 import dev.muster.tls.TlsFiles;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.core.env.Environment;
 
 /** Creates the client from the properties of an application. Stateless. */
 public final class ConfiguredClient {
@@ -23,11 +26,23 @@ public final class ConfiguredClient {
      * @throws InvalidConfigurationPropertyValueException if the value of a property is invalid
      */
     public static MusterClient connect(MusterProperties properties, String name) {
-        ClientPropertyChecks.check(properties);
         return builder(properties).clientName(name).connect();
     }
 
+    /** Creates the client that registers the application. Only the environment knows whether the user has set the ttl. */
+    static MusterClient connect(MusterProperties properties, String name, Environment environment) {
+        Binder binder = Binder.get(environment);
+        boolean hasOwnTtl = binder.bind("muster.session-ttl", Duration.class).isBound();
+        boolean crashDetection =
+                binder.bind("muster.crash-detection", Boolean.class).orElse(!hasOwnTtl);
+        return builder(properties)
+                .clientName(name)
+                .crashDetection(crashDetection)
+                .connect();
+    }
+
     private static MusterClient.Builder builder(MusterProperties properties) {
+        ClientPropertyChecks.check(properties);
         MusterClient.Builder builder = MusterClient.builder()
                 .endpoints(properties.endpoints().toArray(String[]::new))
                 .namespace(properties.namespace())

@@ -36,8 +36,8 @@ public class MusterAutoConfiguration {
     /** Creates the client. The application starts whether a node answers or not. */
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean
-    public MusterClient musterClient(MusterProperties properties, OwnInstance self) {
-        MusterClient client = ConfiguredClient.connect(properties, self.service());
+    public MusterClient musterClient(MusterProperties properties, OwnInstance self, Environment environment) {
+        MusterClient client = ConfiguredClient.connect(properties, self.service(), environment);
         if (self.isRegistered()) {
             client.openSession();
         }

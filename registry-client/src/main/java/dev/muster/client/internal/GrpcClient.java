@@ -229,6 +229,12 @@ public final class GrpcClient implements MusterClient {
         return nodePool.addresses();
     }
 
+    /** Asks for crash detection. Call it before anything opens the session. */
+    public GrpcClient withCrashDetection() {
+        loop.execute(session::enableCrashDetection);
+        return this;
+    }
+
     @Override
     public Optional<MusterException> problem() {
         return monitor.problem();

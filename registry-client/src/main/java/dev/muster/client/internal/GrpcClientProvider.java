@@ -14,4 +14,9 @@ public final class GrpcClientProvider implements ClientProvider {
     public MusterClient connect(ClientOptions options) {
         return GrpcClient.connect(options);
     }
+
+    @Override
+    public MusterClient connectWithCrashDetection(ClientOptions options) {
+        return GrpcClient.connect(options).withCrashDetection();
+    }
 }

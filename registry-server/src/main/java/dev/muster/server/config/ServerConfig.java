@@ -35,6 +35,7 @@ import java.util.Optional;
  * @param diskReserve the number of bytes to keep free on the disk of the data folder
  * @param events the retention of the event log
  * @param expiry the expiry budget of a new cluster; has no effect on an existing one
+ * @param crashGrace the time in which a client has to return after it has closed its connection; zero without crash detection
  * @param lockPause the time after a restore in which no lock is granted
  */
 public record ServerConfig(
@@ -57,6 +58,7 @@ public record ServerConfig(
         long diskReserve,
         Events events,
         Expiry expiry,
+        Duration crashGrace,
         Duration lockPause) {
 
     /** Copies the lists. */

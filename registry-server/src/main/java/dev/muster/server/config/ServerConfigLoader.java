@@ -14,6 +14,7 @@ import dev.muster.server.config.ServerConfig.Http;
 import dev.muster.server.config.ServerConfig.LogFiles;
 import dev.muster.server.config.ServerConfig.Snapshots;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -106,7 +107,13 @@ public final class ServerConfigLoader {
                         settings.get(SettingKeys.EXPIRY_MIN_INSTANCES),
                         settings.get(SettingKeys.EXPIRY_WINDOW),
                         settings.get(SettingKeys.EXPIRY_HOLD)),
+                crashGrace(),
                 settings.get(SettingKeys.RESTORE_LOCK_PAUSE));
+    }
+
+    private Duration crashGrace() {
+        Duration grace = settings.get(SettingKeys.CRASH_GRACE);
+        return settings.get(SettingKeys.CRASH_DETECTION) ? grace : Duration.ZERO;
     }
 
     private boolean anonymousXds() {

@@ -20,7 +20,9 @@ final class OverrideExplanation {
         if (overrides.hasDrainedBy()) {
             text.add("it was drained by " + overrides.getDrainedBy() + ", which its process cannot undo");
         }
-        if (overrides.getOwnStatus() != Status.STATUS_UNSPECIFIED) {
+        if (overrides.getSuspected()) {
+            text.add("crash detection hides it until its client returns or its lease ends");
+        } else if (overrides.getOwnStatus() != Status.STATUS_UNSPECIFIED) {
             // Checkers record results for an instance that drains, but set no status.
             String remark = SystemMetadata.isChecked(explanation.getInstance())
                     ? ", which its check does not change meanwhile"

@@ -14,6 +14,7 @@ import dev.muster.v1.Explanation;
 import dev.muster.v1.ExplanationReason;
 import dev.muster.v1.Instance;
 import dev.muster.v1.Status;
+import dev.muster.v1.Suspicion;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -251,6 +252,7 @@ final class ServiceHistory {
         boolean isOperator = event.getType() == EventType.EVENT_TYPE_INSTANCE_UPDATED
                 && event.getSession() == 0
                 && instance.getLease() != 0
+                && event.getSuspicion() == Suspicion.SUSPICION_UNSPECIFIED
                 && !event.getPast().getInstance().getOverrides().getMaintenance();
         return (isOperator ? "an operator, " : "") + event.getActor();
     }

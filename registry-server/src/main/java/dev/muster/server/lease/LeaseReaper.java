@@ -83,6 +83,7 @@ public final class LeaseReaper implements ReplicaListener {
     /** The sequence number of the last processed event. */
     private volatile long processedSequence;
 
+    private boolean delaysExpiries;
     private long lastTick;
     private long lastMemberCheck;
     private ExpiryPause pause;
@@ -172,6 +173,11 @@ public final class LeaseReaper implements ReplicaListener {
         return term;
     }
 
+    /** Whether clients could not be expected to reach this leader in time, at the last tick. */
+    boolean delaysExpiries() {
+        return delaysExpiries;
+    }
+
     /** The deadlines of all leases as of the last update. */
     Deadlines deadlines() {
         return deadlines;
@@ -230,7 +236,8 @@ public final class LeaseReaper implements ReplicaListener {
         update(replica.state());
         checkMembers(now);
         boolean isPaused = pause.delaysExpiries(deadlines, now);
-        if (stillLeads() && !storm.delaysExpiries(now) && !isPaused) {
+        delaysExpiries = storm.delaysExpiries(now) || isPaused;
+        if (stillLeads() && !delaysExpiries) {
             expire(false, now);
             expire(true, now);
         }

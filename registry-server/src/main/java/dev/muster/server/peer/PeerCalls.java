@@ -10,6 +10,8 @@ import dev.muster.internal.v1.IdentifyResponse;
 import dev.muster.internal.v1.JoinRequest;
 import dev.muster.internal.v1.JoinResponse;
 import dev.muster.internal.v1.PeersGrpc;
+import dev.muster.internal.v1.ReportDisconnectRequest;
+import dev.muster.internal.v1.ReportDisconnectResponse;
 import dev.muster.internal.v1.ReportRequest;
 import dev.muster.internal.v1.ReportResponse;
 import dev.muster.internal.v1.ReportWatchedLocksRequest;
@@ -102,6 +104,16 @@ public final class PeerCalls implements PeerDiscovery, EventPeers, AutoCloseable
                                 .withDeadline(connector.deadlineAfter(REPORT_TIMEOUT))
                                 .report(request, answer))
                 .thenApply(reported -> null);
+    }
+
+    /** Tells the leader at host:port that a client has closed its connection. */
+    public CompletableFuture<ReportDisconnectResponse> reportDisconnect(
+            String address, ReportDisconnectRequest request) {
+        return call(
+                address,
+                (channel, answer) -> PeersGrpc.newStub(channel)
+                        .withDeadline(connector.deadlineAfter(REPORT_TIMEOUT))
+                        .reportDisconnect(request, answer));
     }
 
     /** Tells the leader at host:port which locks are watched here. */

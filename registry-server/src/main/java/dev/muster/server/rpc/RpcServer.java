@@ -208,6 +208,7 @@ public final class RpcServer implements AutoCloseable {
         boolean isAdmitted = xds.admit(connection);
         if (isAdmitted) {
             received.add(connection);
+            CloseOrigin.observe(connection);
         }
         return isAdmitted;
     }
@@ -232,6 +233,7 @@ public final class RpcServer implements AutoCloseable {
                 .directExecutor()
                 .fallbackHandlerRegistry(new EncodedRequests(services.methods()))
                 .intercept(new BudgetInterceptor(services.budget(), new CallAborts(xds)::of))
+                .addTransportFilter(CloseOrigin.filter(xds::from))
                 .addStreamTracerFactory(tracer)
                 .addStreamTracerFactory(received)
                 .intercept(received)

@@ -135,7 +135,15 @@ public final class RpcServices {
         Forwarder forwarder = new Forwarder(info.node(), leader, link, platform, budget);
         DenialLog denials = DenialLog.start(loop, backend.reports(), metrics.calls());
         SessionService sessions = new SessionService(new SessionService.Dependencies(
-                info, backend.replica(), reads, backend.keepAlives(), platform, denials, dryRun, rates));
+                info,
+                backend.replica(),
+                reads,
+                backend.keepAlives(),
+                backend.crashes(),
+                platform,
+                denials,
+                dryRun,
+                rates));
         BackupsService backups =
                 new BackupsService(info, backend.replica(), reads, backend.entries(), streamCloser, metrics::onBackup);
         // Encoding the explanations of a large service takes seconds, in which the threads for replies would send no
@@ -167,7 +175,6 @@ public final class RpcServices {
                 backend.fleet(),
                 new MaintenanceService(backend.replica(), reads, writes, unary, explaining),
                 new KeyspaceService(reads, writes, unary, platform::epochMillis),
-                sessions,
                 cluster,
                 watches,
                 new AccessService(backend.replica(), backend.freshness(), writes, dryRun, unary),
@@ -175,6 +182,7 @@ public final class RpcServices {
                 backups)) {
             methods.add(service, callers, forwarder, limiter, access);
         }
+        methods.add(sessions, callers, backend.disconnects(), forwarder, limiter, access);
         methods.add(new PeerService(node.peers(), backend, unary), tls.nodesOnly(), callers, forwarder, access);
         methods.complete();
         healthReporter.follow(backend.replica());

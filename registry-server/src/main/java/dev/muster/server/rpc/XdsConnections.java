@@ -116,8 +116,7 @@ final class XdsConnections implements ServerInterceptor {
 
     private static void close(Channel connection) {
         try {
-            // Past the handler of gRPC, which would wait for the end of all streams.
-            connection.eventLoop().execute(() -> connection.unsafe().close(connection.voidPromise()));
+            connection.eventLoop().execute(() -> CloseOrigin.abort(connection));
         } catch (RejectedExecutionException portIsClosed) {
             // The connection has ended with the port.
         }

@@ -88,6 +88,7 @@ final class ServerConfigLoaderTest {
                         256L << 20,
                         new Events(Duration.ofDays(30), 1_000_000, 512L << 20),
                         new Expiry(50, 4, Duration.ofSeconds(30), Duration.ofMinutes(1)),
+                        Duration.ofMillis(500),
                         Duration.ofMillis(Limits.DEFAULT_LOCK_PAUSE_MILLIS)));
     }
 
@@ -149,6 +150,8 @@ final class ServerConfigLoaderTest {
         values.put("expiry.min-instances", "9");
         values.put("expiry.window", "2m");
         values.put("expiry.hold", "1h");
+        values.put("crash.detection", "off");
+        values.put("crash.grace", "2s");
         values.put("restore.lock-pause", "5m");
         return values;
     }
@@ -196,6 +199,7 @@ final class ServerConfigLoaderTest {
                 16L << 20,
                 new Events(Duration.ofHours(2), 5_000, 4L << 20),
                 new Expiry(20, 9, Duration.ofMinutes(2), Duration.ofHours(1)),
+                Duration.ZERO,
                 Duration.ofMinutes(5));
     }
 
@@ -262,6 +266,9 @@ final class ServerConfigLoaderTest {
                   keep-bytes: 4MiB
                 restore:
                   lock-pause: 5m
+                crash:
+                  detection: off
+                  grace: 2s
                 expiry:
                   budget-percent: 20
                   min-instances: 9

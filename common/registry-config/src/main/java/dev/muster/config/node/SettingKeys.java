@@ -184,6 +184,17 @@ public final class SettingKeys {
             "time for which an instance above the budget stays listed",
             "1m",
             Values.duration(Duration.ofSeconds(1), Duration.ofHours(24)));
+    public static final SettingKey<Boolean> CRASH_DETECTION = SettingKey.withDefault(
+            "crash.detection",
+            "hide the instances of a client that closes its connection and does not return, on or off",
+            "on",
+            SettingParsers::onOrOff);
+    public static final Duration DEFAULT_CRASH_GRACE = Duration.ofMillis(500);
+    public static final SettingKey<Duration> CRASH_GRACE = SettingKey.withDefault(
+            "crash.grace",
+            "time in which such a client has to return",
+            Values.text(DEFAULT_CRASH_GRACE),
+            Values.duration(Duration.ofMillis(100), Duration.ofMinutes(1)));
     public static final SettingKey<Duration> RESTORE_LOCK_PAUSE = SettingKey.withDefault(
             "restore.lock-pause",
             "time after a restore in which no lock is granted; at least the longest ttl of a lock",
@@ -232,6 +243,8 @@ public final class SettingKeys {
             EXPIRY_MIN_INSTANCES,
             EXPIRY_WINDOW,
             EXPIRY_HOLD,
+            CRASH_DETECTION,
+            CRASH_GRACE,
             RESTORE_LOCK_PAUSE);
 
     /** The path of the configuration file. Not allowed in the file itself. */

@@ -29,7 +29,8 @@ public record CommandSettings(
         Duration timeout,
         Optional<Supplier<String>> token,
         Optional<TlsFiles> tls,
-        String clientName) {
+        String clientName,
+        boolean crashDetection) {
     static final String DEFAULT_NAMESPACE = "default";
 
     /** Creates the settings of a command whose session needs no name of its own. */
@@ -41,7 +42,7 @@ public record CommandSettings(
             Duration timeout,
             Optional<Supplier<String>> token,
             Optional<TlsFiles> tls) {
-        this(endpoints, discovery, namespace, format, timeout, token, tls, "muster-cli");
+        this(endpoints, discovery, namespace, format, timeout, token, tls, "muster-cli", false);
     }
 
     /** Returns the namespace, or the default namespace if none is set. */
@@ -51,16 +52,24 @@ public record CommandSettings(
 
     /** Returns the same settings for other endpoints. */
     public CommandSettings with(Endpoints newEndpoints, boolean newDiscovery) {
-        return new CommandSettings(newEndpoints, newDiscovery, namespace, format, timeout, token, tls, clientName);
+        return new CommandSettings(
+                newEndpoints, newDiscovery, namespace, format, timeout, token, tls, clientName, crashDetection);
     }
 
     /** Returns the same settings with other certificates. */
     public CommandSettings with(Optional<TlsFiles> newTls) {
-        return new CommandSettings(endpoints, discovery, namespace, format, timeout, token, newTls, clientName);
+        return new CommandSettings(
+                endpoints, discovery, namespace, format, timeout, token, newTls, clientName, crashDetection);
     }
 
     /** Returns the same settings with another name for the session. */
     CommandSettings named(String newName) {
-        return new CommandSettings(endpoints, discovery, namespace, format, timeout, token, tls, newName);
+        return new CommandSettings(
+                endpoints, discovery, namespace, format, timeout, token, tls, newName, crashDetection);
+    }
+
+    /** Returns these settings for a session with or without crash detection. */
+    public CommandSettings withCrashDetection(boolean enabled) {
+        return new CommandSettings(endpoints, discovery, namespace, format, timeout, token, tls, clientName, enabled);
     }
 }

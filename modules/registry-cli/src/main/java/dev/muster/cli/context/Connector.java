@@ -22,7 +22,8 @@ public interface Connector {
                 .clientName(settings.clientName())
                 .namespace(settings.namespaceOrDefault())
                 .requestTimeout(settings.timeout())
-                .sessionTtl(sessionTtl);
+                .sessionTtl(sessionTtl)
+                .crashDetection(settings.crashDetection());
         settings.token().ifPresent(client::token);
         settings.tls().ifPresent(client::tls);
         return client.connect();

@@ -152,16 +152,16 @@ public final class Context {
 
     /** Runs the work with a client whose session has this TTL, and closes the client. */
     public ExitCode withClient(Duration sessionTtl, Function<MusterClient, ExitCode> work) {
-        return callWithClient(sessionTtl, work);
+        return callWithClient(settings(), sessionTtl, work);
     }
 
     /** Runs the work with a client, closes the client and returns the result. */
     public <T> T callWithClient(Function<MusterClient, T> work) {
-        return callWithClient(SESSION_TTL, work);
+        return callWithClient(settings(), SESSION_TTL, work);
     }
 
-    private <T> T callWithClient(Duration sessionTtl, Function<MusterClient, T> work) {
-        CommandSettings settings = settings();
+    /** Like {@link #callWithClient(Function)}, with these settings and this TTL of the session. */
+    public <T> T callWithClient(CommandSettings settings, Duration sessionTtl, Function<MusterClient, T> work) {
         try (MusterClient client = open(settings, sessionTtl)) {
             try {
                 return work.apply(client);

@@ -73,6 +73,7 @@ public final class MirrorCommand implements Callable<Integer> {
         MusterClient.Builder client = MusterClient.builder()
                 .endpoints(site.endpoints().toArray(String[]::new))
                 .discovery(false)
+                .crashDetection(false)
                 .requestTimeout(context.settings().timeout())
                 .clientName(CLIENT_NAME);
         site.token().ifPresent(client::token);

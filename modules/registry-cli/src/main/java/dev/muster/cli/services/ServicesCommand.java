@@ -3,6 +3,7 @@ package dev.muster.cli.services;
 
 import dev.muster.cli.checker.MissingCheckers;
 import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.CommandSettings;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.Converters.Target;
 import dev.muster.cli.context.ExitCode;
@@ -181,7 +182,14 @@ public final class ServicesCommand {
                                     "With --hold: how long the instance stays registered after this command is killed, "
                                             + "1s to 1h. Default: 10s")
                     @Nullable
-                    Duration ttl) {
+                    Duration ttl,
+            @Option(
+                            names = "--crash-detection",
+                            paramLabel = "on|off",
+                            description =
+                                    "With --hold: whether callers stop getting the instance within a second after this command is killed. Default: on, unless --ttl is given")
+                    @Nullable
+                    String crashDetection) {
         ServiceInstance wanted = instance.apply(ServiceInstance.of(key));
         if (hold && instance.hasCheck()) {
             throw new CliException(
@@ -189,11 +197,17 @@ public final class ServicesCommand {
         }
         if (hold) {
             Duration sessionTtl = ttl == null ? HeldRegistration.DEFAULT_TTL : ttl;
-            return context.withClient(sessionTtl, client -> new HeldRegistration(context, client).run(wanted))
+            CommandSettings settings =
+                    context.settings().withCrashDetection(crashDetection == null ? ttl == null : isOn(crashDetection));
+            return context.callWithClient(
+                            settings, sessionTtl, client -> new HeldRegistration(context, client).run(wanted))
                     .number();
         }
-        if (ttl != null) {
-            throw new CliException(ExitCode.INVALID, "--ttl: only with --hold (without it there is no lease)");
+        if (ttl != null || crashDetection != null) {
+            throw new CliException(
+                    ExitCode.INVALID,
+                    (ttl == null ? "--crash-detection" : "--ttl")
+                            + ": only with --hold (without it there is no lease)");
         }
         return context.withClient(client -> {
                     WriteResult result = client.writeDirect(Change.register(wanted));
@@ -204,6 +218,16 @@ public final class ServicesCommand {
                     return ExitCode.OK;
                 })
                 .number();
+    }
+
+    private static boolean isOn(String crashDetection) {
+        return switch (crashDetection) {
+            case "on" -> true;
+            case "off" -> false;
+            default ->
+                throw new CliException(
+                        ExitCode.INVALID, "--crash-detection: " + crashDetection + " (expected: on or off)");
+        };
     }
 
     @Command(name = "deregister", header = "Deregisters an instance.")

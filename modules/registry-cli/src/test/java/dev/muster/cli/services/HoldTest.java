@@ -9,6 +9,7 @@ import dev.muster.cli.FakeRegistration;
 import dev.muster.cli.Shell;
 import dev.muster.cli.Shell.Run;
 import dev.muster.cli.TestRegistry;
+import dev.muster.cli.context.Connector;
 import dev.muster.client.Change;
 import dev.muster.client.MusterException;
 import dev.muster.client.Registration.State;
@@ -21,6 +22,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(30)
 final class HoldTest {
@@ -119,6 +122,27 @@ final class HoldTest {
         assertThat(run.talk())
                 .endsWith(key + " was registered by another process, which has replaced this one:"
                         + " stop the program behind this one [FENCED]\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--weight=1, true",
+        "--ttl=10s, false",
+        "--crash-detection=off, false",
+        "--ttl=1m --crash-detection=on, true"
+    })
+    void crashDetectionIsOnUnlessATtlOrTheOptionIsGiven(String options, boolean expected) {
+        CompletableFuture<Boolean> asked = new CompletableFuture<>();
+        real.connector = (settings, ttl) -> {
+            asked.complete(settings.crashDetection());
+            return Connector.connectToRegistry(settings, ttl);
+        };
+        CompletableFuture<Run> running = holdReally(options.split(" ", -1));
+
+        real.stop.request();
+
+        assertThat(running.join().exitCode()).isZero();
+        assertThat(asked).isCompletedWithValue(expected);
     }
 
     private static String[] line(String... more) {

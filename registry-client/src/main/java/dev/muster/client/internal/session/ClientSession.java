@@ -93,6 +93,7 @@ public final class ClientSession {
     private EventLoop.Timer retryTimer = EventLoop.Timer.NONE;
     private long id;
     private long generation;
+    private boolean crashDetection;
     /** Whether no caller waited when the current pause began. */
     private boolean pausesIdly;
 
@@ -166,6 +167,11 @@ public final class ClientSession {
     /** Submits a lookup for the leader. This never opens a session. Thread-safe. */
     public void read(PendingRead read) {
         requests.read(read);
+    }
+
+    /** Lets each further stream ask for crash detection. */
+    public void enableCrashDetection() {
+        crashDetection = true;
     }
 
     public void addListener(SessionListener listener) {
@@ -311,6 +317,7 @@ public final class ClientSession {
                 .setClusterId(cluster.id())
                 .setSession(id)
                 .setGeneration(generation)
+                .setCrashDetection(crashDetection)
                 .setTtlMillis(Math.toIntExact(options.sessionTtl().toMillis()));
         if (id != 0) {
             hello.setEpochId(history.epochId());

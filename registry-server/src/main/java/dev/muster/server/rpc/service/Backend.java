@@ -4,6 +4,7 @@ package dev.muster.server.rpc.service;
 import dev.muster.internal.v1.ReportWatchedLocksRequest;
 import dev.muster.server.backup.EntryTail;
 import dev.muster.server.history.EventHistory;
+import dev.muster.server.lease.CrashDetector;
 import dev.muster.server.lease.KeepAlives;
 import dev.muster.server.membership.FeatureLevelUpgrade;
 import dev.muster.server.membership.MemberChanges;
@@ -11,11 +12,13 @@ import dev.muster.server.replica.Freshness;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.watch.WatchHub;
 import io.grpc.BindableService;
+import io.grpc.ServerInterceptor;
 import java.util.function.Consumer;
 
 /**
  * The components of a node that the services of the client port use.
  *
+ * @param disconnects reports closed connections of sessions to the leader
  * @param locks the service for locks
  * @param fleet the service for the overview of services, hosts and losses
  * @param watchedLocks takes the reports of other nodes
@@ -25,6 +28,8 @@ public record Backend(
         Replica replica,
         Freshness freshness,
         KeepAlives keepAlives,
+        CrashDetector crashes,
+        ServerInterceptor disconnects,
         BindableService locks,
         BindableService fleet,
         Consumer<ReportWatchedLocksRequest> watchedLocks,

@@ -10,6 +10,8 @@ import dev.muster.internal.v1.IdentifyResponse;
 import dev.muster.internal.v1.JoinRequest;
 import dev.muster.internal.v1.JoinResponse;
 import dev.muster.internal.v1.PeersGrpc;
+import dev.muster.internal.v1.ReportDisconnectRequest;
+import dev.muster.internal.v1.ReportDisconnectResponse;
 import dev.muster.internal.v1.ReportRequest;
 import dev.muster.internal.v1.ReportResponse;
 import dev.muster.internal.v1.ReportWatchedLocksRequest;
@@ -82,6 +84,18 @@ public final class PeerService extends PeersGrpc.PeersImplBase {
             }
             known.watchedLocks().accept(request);
             return CompletableFuture.completedFuture(ReportWatchedLocksResponse.getDefaultInstance());
+        });
+    }
+
+    @Override
+    public void reportDisconnect(ReportDisconnectRequest request, StreamObserver<ReportDisconnectResponse> observer) {
+        Backend known = backend;
+        unary.read(observer, () -> {
+            if (known == null) {
+                return starting();
+            }
+            known.crashes().onDisconnect(request);
+            return CompletableFuture.completedFuture(ReportDisconnectResponse.getDefaultInstance());
         });
     }
 

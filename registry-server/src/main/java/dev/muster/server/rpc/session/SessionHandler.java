@@ -101,6 +101,7 @@ public final class SessionHandler implements StreamObserver<ByteString> {
     /** Notices wait for the hello: only then is the caller known to own the session. */
     private final CompletableFuture<Void> helloSent = new CompletableFuture<>();
 
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private volatile long subscribedSession;
     private boolean greeted;
     private volatile @Nullable Opened session;
@@ -293,6 +294,7 @@ public final class SessionHandler implements StreamObserver<ByteString> {
             return;
         }
         subscribe(hello.getSession());
+        needs.crashes().onStream(hello.getSession(), first.getHello(), closed);
         replies.add(frame -> frame.setHello(hello));
         helloSent.complete(null);
         try {
@@ -468,5 +470,6 @@ public final class SessionHandler implements StreamObserver<ByteString> {
         replies.drop();
         memory.close();
         owner.closed(subscribedSession, this);
+        closed.complete(null);
     }
 }

@@ -105,6 +105,7 @@ final class SessionOpening {
                 .setTtlMillis(ttlMillis)
                 .setLeader(leadership.leaderAddress())
                 .setTerm(leadership.term())
+                .setGeneration(hello.getGeneration())
                 .setInstances(state.catalog().countUnderLease(session));
         caller.credentialMillis().ifPresent(answer::setCredentialMillis);
         return new Opened(answer.build(), hello.getGeneration());

@@ -4,6 +4,7 @@ package dev.muster.server.rpc.session;
 import com.google.protobuf.ByteString;
 import dev.muster.core.event.EventRecord;
 import dev.muster.encoded.v1.EncodedServerFrame;
+import dev.muster.server.lease.CrashDetector;
 import dev.muster.server.lease.KeepAlives;
 import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.Replica;
@@ -47,6 +48,7 @@ public final class SessionService implements BindableService, ReplicaListener, A
             Replica replica,
             Reads reads,
             KeepAlives keepAlives,
+            CrashDetector crashes,
             Platform platform,
             DenialLog denials,
             AccessDryRun dryRun,

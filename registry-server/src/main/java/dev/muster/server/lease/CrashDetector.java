@@ -1,0 +1,223 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.lease;
+
+import com.google.common.collect.Comparators;
+import dev.muster.core.Limits;
+import dev.muster.core.RegistryState;
+import dev.muster.core.catalog.InstanceRecord;
+import dev.muster.core.catalog.Suspects;
+import dev.muster.core.event.EventRecord;
+import dev.muster.internal.v1.ClearSuspicion;
+import dev.muster.internal.v1.Command;
+import dev.muster.internal.v1.ReportDisconnectRequest;
+import dev.muster.internal.v1.SuspectSession;
+import dev.muster.server.replica.Leadership;
+import dev.muster.server.replica.Replica;
+import dev.muster.server.replica.ReplicaListener;
+import dev.muster.server.task.EventLoop;
+import dev.muster.server.task.Platform;
+import dev.muster.v1.ClientHello;
+import dev.muster.v1.EventType;
+import dev.muster.v1.Result;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides on the leader which sessions are suspected. A suspicion needs evidence: a client that has asked for crash detection has closed the
+ * connection of its newest stream, and has opened no other stream within a grace. In each case of doubt, the lease decides as usual.
+ *
+ * <p>The end of a suspicion needs no memory of its start: whenever the state suspects a session that has a stream at this leader, the
+ * leader clears the suspicion. Thread-safe; the work runs on the event loop.
+ */
+public final class CrashDetector implements ReplicaListener {
+    /** A timer that is later than this shows that the node was paused or overloaded, and may not have read the next hello yet. */
+    private static final Duration MAX_LATENESS = Duration.ofMillis(100);
+
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
+    private static final Duration MAX_GRACE = Duration.ofMillis(Limits.MAX_TTL_MILLIS);
+    private static final int GRACE_FACTOR = 4;
+
+    /** A session that has had a stream at this node. */
+    private static final class Client {
+        private long generation;
+        private boolean wantsDetection;
+        private int streams;
+        private Duration grace;
+
+        Client(Duration grace) {
+            this.grace = grace;
+        }
+    }
+
+    private final Replica replica;
+    private final LeaseReaper reaper;
+    private final Platform platform;
+    private final EventLoop loop;
+    private final Duration firstGrace;
+    private final Runnable onFalseSuspicion;
+    private final DisconnectBurst burst;
+    private final Map<Long, Client> clients = new HashMap<>();
+
+    /** The evidence against each session whose grace runs. */
+    private final Map<Long, ReportDisconnectRequest> missing = new HashMap<>();
+
+    private final Set<Long> clearing = new HashSet<>();
+
+    /** Confined to the thread that applies the log. */
+    private @Nullable Suspects seen;
+
+    /**
+     * Creates a detector. The caller adds it to the listeners of the replica.
+     *
+     * @param loop that of the reaper
+     * @param firstGrace zero if this node raises no suspicions
+     */
+    public CrashDetector(
+            Replica replica,
+            LeaseReaper reaper,
+            Platform platform,
+            EventLoop loop,
+            Duration firstGrace,
+            Runnable onFalseSuspicion) {
+        this.replica = replica;
+        this.reaper = reaper;
+        this.platform = platform;
+        this.loop = loop;
+        this.firstGrace = firstGrace;
+        this.onFalseSuspicion = onFalseSuspicion;
+        this.burst = new DisconnectBurst(firstGrace.multipliedBy(2));
+    }
+
+    /** This leader has accepted a stream of the session, which lasts until {@code end} completes. */
+    public void onStream(long session, ClientHello hello, CompletableFuture<Void> end) {
+        loop.execute(() -> {
+            if (!exists(session)) {
+                return;
+            }
+            Client client = clients.computeIfAbsent(session, id -> new Client(firstGrace));
+            client.generation = Math.max(client.generation, hello.getGeneration());
+            client.wantsDetection = hello.getCrashDetection();
+            client.streams++;
+            var unused = end.thenRunAsync(() -> client.streams--, loop);
+            missing.remove(session);
+            clearConnected();
+        });
+    }
+
+    /** The client's side has closed the connection of a stream without a goodbye, at any node. */
+    public void onDisconnect(ReportDisconnectRequest evidence) {
+        loop.execute(() -> {
+            Client client = clients.get(evidence.getSession());
+            if (client == null || firstGrace.isZero() || !exists(evidence.getSession())) {
+                return;
+            }
+            if (burst.add(evidence.getSession(), loop.nanos())) {
+                missing.clear();
+            } else if (client.wantsDetection && evidence.getGeneration() == client.generation) {
+                missing.put(evidence.getSession(), evidence);
+                awaitReturn(evidence, client);
+            }
+        });
+    }
+
+    private void awaitReturn(ReportDisconnectRequest evidence, Client client) {
+        long latest = platform.nanos() + client.grace.plus(MAX_LATENESS).toNanos();
+        platform.scheduleBehindConnections(client.grace, () -> {
+            boolean isOnTime = platform.nanos() - latest <= 0;
+            // The hello of a returning client waits for such a barrier, too.
+            var unused = replica.linearize()
+                    .whenCompleteAsync(
+                            (nothing, failure) -> endGrace(evidence, client, isOnTime && failure == null), loop);
+        });
+    }
+
+    private void endGrace(ReportDisconnectRequest evidence, Client client, boolean isOnTime) {
+        if (!missing.remove(evidence.getSession(), evidence) || client.streams > 0 || !maySuspect(evidence)) {
+            return;
+        }
+        if (isOnTime) {
+            SuspectSession.Builder suspect = SuspectSession.newBuilder()
+                    .setSession(evidence.getSession())
+                    .setGraceMillis(Math.toIntExact(client.grace.toMillis()));
+            var unused = submit(Command.newBuilder().setSuspectSession(suspect));
+        } else {
+            missing.put(evidence.getSession(), evidence);
+            awaitReturn(evidence, client);
+        }
+    }
+
+    private boolean maySuspect(ReportDisconnectRequest evidence) {
+        return evidence.getTerm() == reaper.term()
+                && !reaper.delaysExpiries()
+                && !platform.hasWaitingConnections()
+                && replica.state().catalog().countUnderLease(evidence.getSession()) > 0;
+    }
+
+    private void clearConnected() {
+        for (InstanceRecord suspect : replica.state().catalog().suspects().all()) {
+            Client client = clients.get(suspect.lease());
+            if (client != null && client.streams > 0 && reaper.term() != 0 && clearing.add(suspect.lease())) {
+                clear(suspect.lease(), client);
+            }
+        }
+    }
+
+    private void clear(long session, Client client) {
+        var unused = submit(Command.newBuilder()
+                        .setClearSuspicion(ClearSuspicion.newBuilder().setSession(session)))
+                .whenCompleteAsync(
+                        (result, failure) -> {
+                            if (failure == null && !result.hasError()) {
+                                client.grace = Comparators.min(client.grace.multipliedBy(GRACE_FACTOR), MAX_GRACE);
+                                onFalseSuspicion.run();
+                            }
+                            loop.schedule(RETRY_INTERVAL, () -> {
+                                clearing.remove(session);
+                                clearConnected();
+                            });
+                        },
+                        loop);
+    }
+
+    private CompletableFuture<Result> submit(Command.Builder command) {
+        command.getStampBuilder().setTerm(reaper.term()).setNode(replica.node()).setPrincipal(replica.node());
+        return replica.submit(command.build());
+    }
+
+    private boolean exists(long session) {
+        return replica.state().sessions().get(session) != null;
+    }
+
+    @Override
+    public void onApplied(RegistryState state) {
+        if (state.catalog().suspects() != seen) {
+            seen = state.catalog().suspects();
+            loop.execute(this::clearConnected);
+        }
+    }
+
+    @Override
+    public void onEvents(List<EventRecord> events) {
+        for (EventRecord event : events) {
+            if (event.hasType(EventType.EVENT_TYPE_SESSION_EXPIRED)
+                    || event.hasType(EventType.EVENT_TYPE_SESSION_CLOSED)) {
+                loop.execute(() -> clients.remove(event.lease()));
+            }
+        }
+    }
+
+    @Override
+    public void onLeadership(Leadership leadership) {
+        loop.execute(() -> {
+            // A follower that installs a snapshot misses events.
+            clients.keySet().removeIf(session -> !exists(session));
+            clearConnected();
+        });
+    }
+}

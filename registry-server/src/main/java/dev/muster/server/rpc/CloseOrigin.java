@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.rpc;
+
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.grpc.ServerTransportFilter;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import java.net.SocketAddress;
+import java.net.SocketException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out which side has closed a connection of the client port. It stands before TLS and HTTP/2, so it sees each close of this node,
+ * and only the errors of the socket. Netty closes a connection at the end of its input without the pipeline. Thread-safe.
+ */
+final class CloseOrigin extends ChannelDuplexHandler {
+    /** The JDK has no public type for it. Unlike the texts of other errors, this one does not come from the operating system. */
+    private static final String RESET = "Connection reset";
+
+    private enum Origin {
+        UNKNOWN,
+        CLIENT,
+        OTHER
+    }
+
+    private final Channel connection;
+    private volatile Origin origin = Origin.UNKNOWN;
+
+    private CloseOrigin(Channel connection) {
+        this.connection = connection;
+    }
+
+    /** Begins to observe a new connection. */
+    static CloseOrigin observe(Channel connection) {
+        CloseOrigin observer = new CloseOrigin(connection);
+        connection.pipeline().addFirst(observer);
+        return observer;
+    }
+
+    /** Returns a filter that gives calls the attribute {@link DisconnectReporter#CLOSED_BY_CLIENT}. */
+    static ServerTransportFilter filter(Function<SocketAddress, @Nullable Channel> connections) {
+        return new ServerTransportFilter() {
+            @Override
+            public Attributes transportReady(Attributes attributes) {
+                SocketAddress client = attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+                Channel connection = client == null ? null : connections.apply(client);
+                CloseOrigin observer =
+                        connection == null ? null : connection.pipeline().get(CloseOrigin.class);
+                return observer == null
+                        ? attributes
+                        : attributes.toBuilder()
+                                .set(DisconnectReporter.CLOSED_BY_CLIENT, observer::isClient)
+                                .build();
+            }
+        };
+    }
+
+    /** Closes a connection past the handler of gRPC, which would wait for the end of all streams. Call it on the thread of the connection. */
+    static void abort(Channel connection) {
+        CloseOrigin observer = connection.pipeline().get(CloseOrigin.class);
+        if (observer != null) {
+            observer.record(Origin.OTHER);
+        }
+        connection.unsafe().close(connection.voidPromise());
+    }
+
+    /** Whether the client's side has closed or reset the connection. */
+    boolean isClient() {
+        return origin == Origin.CLIENT
+                || (origin == Origin.UNKNOWN
+                        && !connection.isOpen()
+                        && !connection.eventLoop().isShuttingDown());
+    }
+
+    @Override
+    public void close(ChannelHandlerContext context, ChannelPromise promise) {
+        record(Origin.OTHER);
+        var unused = context.close(promise);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable error) {
+        // Other errors, such as a timeout of TCP, mean silence.
+        record(error instanceof SocketException && RESET.equals(error.getMessage()) ? Origin.CLIENT : Origin.OTHER);
+        context.fireExceptionCaught(error);
+    }
+
+    private void record(Origin first) {
+        if (origin == Origin.UNKNOWN && connection.isOpen()) {
+            origin = first;
+        }
+    }
+}

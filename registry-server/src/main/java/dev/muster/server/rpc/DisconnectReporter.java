@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.rpc;
+
+import dev.muster.core.catalog.Suspects;
+import dev.muster.encoded.v1.EncodedServerFrame;
+import dev.muster.internal.v1.ReportDisconnectRequest;
+import dev.muster.server.lease.CrashDetector;
+import dev.muster.server.replica.Leadership;
+import dev.muster.server.replica.Replica;
+import dev.muster.server.rpc.access.Caller;
+import io.grpc.Attributes;
+import io.grpc.Context;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells the leader when the client's side closes the connection of a session without ending its stream. Only the node that has this
+ * connection can know that: the end of a forwarded stream says nothing about the client. Thread-safe.
+ */
+public final class DisconnectReporter implements ServerInterceptor {
+    /** The transport's answer to whether the client's side has closed the connection of a call. */
+    public static final Attributes.Key<BooleanSupplier> CLOSED_BY_CLIENT = Attributes.Key.create("closed-by-client");
+
+    /** So many reports at once are a burst to the leader, whatever follows. */
+    private static final int MAX_UNANSWERED = 64;
+
+    private final Replica replica;
+    private final CrashDetector detector;
+    private final BiFunction<String, ReportDisconnectRequest, CompletableFuture<?>> peers;
+    private final Semaphore unanswered = new Semaphore(MAX_UNANSWERED);
+
+    /** {@code peers} sends a report to the node with an address. */
+    public DisconnectReporter(
+            Replica replica,
+            CrashDetector detector,
+            BiFunction<String, ReportDisconnectRequest, CompletableFuture<?>> peers) {
+        this.replica = replica;
+        this.detector = detector;
+        this.peers = peers;
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        BooleanSupplier closedByClient = call.getAttributes().get(CLOSED_BY_CLIENT);
+        if (closedByClient == null || Caller.current().forwarded()) {
+            return next.startCall(call, headers);
+        }
+        ObservedStream<Q, R> stream = new ObservedStream<>(call);
+        return new SimpleForwardingServerCallListener<>(next.startCall(stream, headers)) {
+            @Override
+            public void onCancel() {
+                ReportDisconnectRequest report = stream.report;
+                if (report != null && closedByClient.getAsBoolean()) {
+                    // The context of the call is cancelled.
+                    Context.ROOT.run(() -> send(report));
+                }
+                super.onCancel();
+            }
+        };
+    }
+
+    /** A lost report leaves the decision to the lease. */
+    private void send(ReportDisconnectRequest report) {
+        Leadership leadership = replica.leadership();
+        if (replica.state().featureLevel() < Suspects.FEATURE_LEVEL) {
+            return;
+        }
+        if (leadership.leads()) {
+            detector.onDisconnect(report);
+        } else if (!leadership.leaderAddress().isEmpty() && unanswered.tryAcquire()) {
+            var unused = peers.apply(leadership.leaderAddress(), report)
+                    .whenComplete((answer, failure) -> unanswered.release());
+        }
+    }
+
+    private static final class ObservedStream<Q, R> extends SimpleForwardingServerCall<Q, R> {
+        /** Present from the hello until the registry ends the stream. */
+        private volatile @Nullable ReportDisconnectRequest report;
+
+        ObservedStream(ServerCall<Q, R> call) {
+            super(call);
+        }
+
+        @Override
+        public void sendMessage(R message) {
+            if (message instanceof EncodedServerFrame frame && frame.hasHello()) {
+                report = ReportDisconnectRequest.newBuilder()
+                        .setSession(frame.getHello().getSession())
+                        .setGeneration(frame.getHello().getGeneration())
+                        .setTerm(frame.getHello().getTerm())
+                        .build();
+            }
+            super.sendMessage(message);
+        }
+
+        @Override
+        public void close(Status status, Metadata trailers) {
+            report = null;
+            super.close(status, trailers);
+        }
+    }
+}
