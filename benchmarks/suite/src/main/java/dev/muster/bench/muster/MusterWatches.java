@@ -48,6 +48,7 @@ final class MusterWatches implements Watches {
             for (var instance : frame.getDelta().getChangedList()) {
                 listener.changed(watcher, instance.getKey().getId(), instance.getModifyRevision());
             }
+            frame.getDelta().getRemovedList().forEach(id -> listener.changed(watcher, id, 0));
         });
         for (int i = 0; i < connections; i++) {
             streams.send(

@@ -13,7 +13,7 @@ public interface Watches {
          *
          * @param watcher the number of the watcher, from 0
          * @param id the id of the changed instance
-         * @param revision the revision of the change in the system
+         * @param revision the revision of the change in the system; may be 0 for a removal
          */
         void changed(int watcher, String id, long revision);
     }

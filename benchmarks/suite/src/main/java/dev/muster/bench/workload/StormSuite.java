@@ -119,6 +119,7 @@ final class StormSuite implements Suite {
         long ended = cluster.metric("muster_leases_expired_total").stream()
                 .mapToLong(Long::longValue)
                 .sum();
+
         long changes = Collections.max(cluster.metric("muster_raft_leader_changes_total"));
         trial.report(
                 workloads().get(0),
@@ -126,9 +127,14 @@ final class StormSuite implements Suite {
                         .and(Figure.LEADER_CHANGES, (double) changes)
                         .and(Figure.CONNECTIONS, (double) crowd.sockets() / count)
                         .and(Figure.FAILURES, failures));
-        if (trial.kind().equals(MusterCluster.KIND) && (ended != 0 || changes != 0)) {
-            throw new IllegalStateException(ended + " leases ended and the leader changed " + changes
-                    + " times (expected: 0 and 0); the logs of the nodes are in " + trial.folder()
+        if (!trial.kind().equals(MusterCluster.KIND)) {
+            return;
+        }
+        long hidden = Collections.max(cluster.metric("muster_false_suspicions_total"));
+        if (ended != 0 || changes != 0 || hidden != 0) {
+            throw new IllegalStateException(ended + " leases ended, " + hidden
+                    + " clients were taken for crashed, and the leader changed " + changes
+                    + " times (expected: 0 of each); the logs of the nodes are in " + trial.folder()
                     + " until the next step");
         }
     }

@@ -31,7 +31,7 @@ public interface Suite {
                         DisconnectSuite.all(scale),
                         List.of(FailoverSuite.kills(), FailoverSuite.pauses(), new LostHostSuite()),
                         WatchSuite.all(scale),
-                        List.of(new NodeDelaySuite()),
+                        List.of(new NodeDelaySuite(), new CrashSuite()),
                         LeaseSuite.all(scale),
                         List.of(new LockSuite()),
                         List.of(new EurekaClientsSuite()),
