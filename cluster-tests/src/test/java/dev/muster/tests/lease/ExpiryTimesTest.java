@@ -8,6 +8,8 @@ import dev.muster.client.LockRequest;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.MusterLock;
+import dev.muster.client.ServiceInstance;
+import dev.muster.client.ServiceView;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.JavaChild;
 import dev.muster.testing.TestCluster;
@@ -42,13 +44,33 @@ final class ExpiryTimesTest {
     }
 
     @Test
-    void killedLeaderDelaysAnExpiryByAtMostAnElection(TestCluster cluster) {
+    void killedProcessWithCrashDetectionLeavesViewsWithinASecond(TestCluster cluster) {
+        MusterClient observer = cluster.clientOf(cluster.followers().get(1));
+        for (TestNode home : List.of(cluster.awaitLeader(), cluster.followers().get(0))) {
+            String service = "crash-at-" + home;
+            observer.register(ServiceInstance.of(service, "stays").endpoint("grpc", "10.0.0.2", 8080));
+            JavaChild process = Holders.withDefaults(cluster, home.endpoint(), service, "killed");
+            ServiceView view = observer.view(service);
+            await().until(() -> view.instances().size() == 2);
+
+            long killed = System.nanoTime();
+            process.kill();
+
+            await().until(() -> view.instances().size() == 1);
+            assertThat(Duration.ofNanos(System.nanoTime() - killed)).as(service).isLessThan(Duration.ofSeconds(1));
+        }
+    }
+
+    @Test
+    void newLeaderRestartsTheTtl(TestCluster cluster) {
         MusterClient observer = cluster.client();
-        JavaChild process = Holders.ofRegistration(cluster, "with-leader", "with-leader", TTL);
         TestNode leader = cluster.awaitLeader();
+        Holders.ofRegistration(cluster, "with-leader", "with-leader", TTL).kill();
+        await("half of the ttl passes")
+                .during(TTL.dividedBy(2))
+                .until(() -> observer.lookup("with-leader").instances().size() == 1);
 
         long killed = System.nanoTime();
-        process.kill();
         leader.kill();
 
         assertThat(timeUntilGone(observer, "with-leader", killed)).isBetween(TTL, MAX_EXPIRY.plus(MAX_ELECTION_TIME));

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.tests.lease;
 
+import dev.muster.testing.DefaultService;
 import dev.muster.testing.HoldLock;
 import dev.muster.testing.HoldRegistration;
 import dev.muster.testing.JavaChild;
 import dev.muster.testing.TestCluster;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Starts client processes that hold a registration or a lock. They end with the test. Stateless. */
 final class Holders {
@@ -18,6 +21,18 @@ final class Holders {
     static JavaChild ofRegistration(TestCluster cluster, String name, String service, Duration ttl) {
         List<String> arguments = List.of(endpoints(cluster), service, "a", Long.toString(ttl.toMillis()));
         return start(cluster, name, HoldRegistration.class, arguments, "STATE REGISTERED");
+    }
+
+    /** Returns a process with default settings that has registered this instance through this endpoint. */
+    static JavaChild withDefaults(TestCluster cluster, String endpoint, String service, String id) {
+        List<String> arguments = new ArrayList<>(List.of(endpoint, service, id));
+        cluster.tls()
+                .ifPresent(tls -> Stream.of(
+                                tls.authorities(),
+                                tls.certificate().orElseThrow(),
+                                tls.key().orElseThrow())
+                        .forEach(file -> arguments.add(file.toString())));
+        return start(cluster, service + "-" + id, DefaultService.class, arguments, "REGISTERED");
     }
 
     /** Returns a process that holds this lock. */

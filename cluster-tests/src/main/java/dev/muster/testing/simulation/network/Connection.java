@@ -17,6 +17,7 @@ final class Connection {
     private final Set<ServerEnd<?, ?>> serverEnds = new LinkedHashSet<>();
     private boolean open = true;
     private boolean dead;
+    private boolean closedByClient;
 
     /** {@code onLost} runs at the client when it learns that the connection has ended. */
     Connection(SimulatedNetwork network, Host client, SimulatedNetwork.Port port, Runnable onLost) {
@@ -45,6 +46,11 @@ final class Connection {
 
     private boolean dropsPackets() {
         return dead || network.isBlocked(client.name(), port.address());
+    }
+
+    /** Whether the server has learned of the end. A simulated server closes connections only by ending. */
+    boolean isClosedByClient() {
+        return closedByClient;
     }
 
     boolean isUsed() {
@@ -77,7 +83,10 @@ final class Connection {
 
     /** Ends the connection after what is under way. Further calls have no effect. */
     void close() {
-        toServer(() -> List.copyOf(serverEnds).forEach(ServerEnd::cancelled));
+        toServer(() -> {
+            closedByClient = true;
+            List.copyOf(serverEnds).forEach(ServerEnd::cancelled);
+        });
         toClient(onLost);
         open = false;
         network.closed(this);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.testing.simulation.network;
 
+import dev.muster.server.rpc.DisconnectReporter;
 import dev.muster.testing.simulation.kernel.Host;
 import io.grpc.Attributes;
 import io.grpc.Context;
@@ -160,6 +161,7 @@ final class ServerEnd<Q, R> extends ServerCall<Q, R> {
     @Override
     public Attributes getAttributes() {
         return Attributes.newBuilder()
+                .set(DisconnectReporter.CLOSED_BY_CLIENT, connection::isClosedByClient)
                 .set(
                         Grpc.TRANSPORT_ATTR_REMOTE_ADDR,
                         InetSocketAddress.createUnresolved(connection.client().name(), 0))

@@ -119,7 +119,7 @@ final class SimulatedChannel extends ManagedChannel {
         Optional<SimulatedNetwork.Port> port = network.port(target);
         if (!network.connects(host.name(), target)) {
             host.schedule(CONNECT_TIMEOUT, () -> failed("connection timed out"));
-        } else if (port.isEmpty()) {
+        } else if (port.isEmpty() || network.isRefused(host.name())) {
             failed("Connection refused");
         } else {
             Connection opened = new Connection(network, host, port.get(), this::lost);

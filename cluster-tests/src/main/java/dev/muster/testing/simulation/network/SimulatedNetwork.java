@@ -44,6 +44,7 @@ public final class SimulatedNetwork {
     private final List<BiPredicate<String, String>> blockedPorts = new ArrayList<>();
 
     private final Map<String, Supplier<String>> balancers = new HashMap<>();
+    private final List<String> refused = new ArrayList<>();
     private final List<Runnable> repairActions = new ArrayList<>();
     private Duration longestDelay = USUAL_DELAY;
 
@@ -96,6 +97,16 @@ public final class SimulatedNetwork {
         BiPredicate<String, String> rule = (from, to) -> to.equals(address) && callers.test(from);
         blockedPorts.add(rule);
         return repairedBy(() -> blockedPorts.remove(rule));
+    }
+
+    /** Refuses the new connections of this machine, as a proxy does that restarts. */
+    public Cut refuse(String machine) {
+        refused.add(machine);
+        return () -> refused.remove(machine);
+    }
+
+    boolean isRefused(String machine) {
+        return refused.contains(machine);
     }
 
     /** Drops the packets of one connection that this machine has opened, preferably one in use. New connections work. */

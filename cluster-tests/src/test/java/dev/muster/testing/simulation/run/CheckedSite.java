@@ -66,7 +66,11 @@ final class CheckedSite implements AutoCloseable {
     final Multiset<String> probes = HashMultiset.create();
 
     CheckedSite(long seed, int featureLevel) {
-        scheduler = new Scheduler(seed);
+        this(new Scheduler(seed), featureLevel);
+    }
+
+    CheckedSite(Scheduler scheduler, int featureLevel) {
+        this.scheduler = scheduler;
         LogCapture.begin(scheduler);
         world = new World(scheduler, featureLevel);
         world.awaitReady();

@@ -5,7 +5,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.HashMultiset;
+import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Streams;
 import dev.muster.client.Change;
@@ -23,8 +23,6 @@ import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.internal.v1.MaintenanceEntry;
 import dev.muster.server.replica.ReplicaListener;
-import dev.muster.support.Seeds;
-import dev.muster.support.Verdict;
 import dev.muster.testing.simulation.client.SimulatedClients;
 import dev.muster.testing.simulation.kernel.Host;
 import dev.muster.testing.simulation.node.SimulatedCluster;
@@ -51,8 +49,8 @@ import org.junit.jupiter.api.Timeout;
  * seeds choose. Each committed state is judged, and readers get nothing else.
  */
 final class MaintenanceSeedsTest {
-    private final long firstSeed = Seeds.of("simulation.seed");
-    private final Multiset<String> reached = HashMultiset.create();
+
+    private final Multiset<String> reached = ConcurrentHashMultiset.create();
 
     @Test
     void seedsPass() {
@@ -74,18 +72,7 @@ final class MaintenanceSeedsTest {
     }
 
     private void run(int seeds) {
-        for (long seed = firstSeed; seed < firstSeed + Integer.getInteger("simulation.seeds", seeds); seed++) {
-            CheckedSite site = new CheckedSite(seed, Limits.FEATURE_LEVEL);
-            try (site) {
-                new Course(site).run();
-            } catch (AssertionError | RuntimeException e) {
-                List<String> trace = site.scheduler.trace().lines();
-                throw new Verdict(
-                        "-Dsimulation.seed=" + seed + ": " + e + "\n"
-                                + String.join("\n", trace.subList(Math.max(0, trace.size() - 60), trace.size())),
-                        e);
-            }
-        }
+        SeededRuns.run(seeds, scheduler -> new Course(new CheckedSite(scheduler, Limits.FEATURE_LEVEL)).run());
     }
 
     /** Host N has the checked instance db/N, and the process of app/N. */

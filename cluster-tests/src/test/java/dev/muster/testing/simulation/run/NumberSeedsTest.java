@@ -18,8 +18,6 @@ import dev.muster.core.RegistryState;
 import dev.muster.core.keyspace.Ceiling;
 import dev.muster.core.keyspace.Keyspace;
 import dev.muster.core.keyspace.Uint128;
-import dev.muster.support.Seeds;
-import dev.muster.support.Verdict;
 import dev.muster.testing.simulation.client.SimulatedClients;
 import dev.muster.testing.simulation.kernel.Host;
 import dev.muster.testing.simulation.kernel.Scheduler;
@@ -45,7 +43,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -55,7 +52,7 @@ import org.junit.jupiter.api.Timeout;
  * order. The operator keeps to the conditions of the guarantee, and to no others.
  */
 final class NumberSeedsTest {
-    private final long firstSeed = Seeds.of("simulation.seed");
+
     private final Multiset<String> reached = ConcurrentHashMultiset.create();
 
     @Test
@@ -84,25 +81,7 @@ final class NumberSeedsTest {
     }
 
     private void run(int seeds) {
-        LongStream.range(firstSeed, firstSeed + Integer.getInteger("simulation.seeds", seeds))
-                .parallel()
-                .forEach(this::runSeed);
-    }
-
-    private void runSeed(long seed) {
-        Scheduler scheduler = new Scheduler(seed);
-        LogCapture.begin(scheduler);
-        try {
-            new Course(scheduler).run();
-        } catch (AssertionError | RuntimeException e) {
-            List<String> trace = scheduler.trace().lines();
-            throw new Verdict(
-                    "-Dsimulation.seed=" + seed + ": " + e + "\n"
-                            + String.join("\n", trace.subList(Math.max(0, trace.size() - 60), trace.size())),
-                    e);
-        } finally {
-            LogCapture.end();
-        }
+        SeededRuns.run(seeds, scheduler -> new Course(scheduler).run());
     }
 
     private record Saved(Backup backup, RegistryState state) {}
