@@ -26,11 +26,14 @@ final class CostlyKeyChanges {
         }
     }
 
-    static void checkRate(KeyspaceInfo keyspace, Key max, long rate) {
-        BigInteger limit = remaining(keyspace, max).divide(YEAR_SECONDS);
+    static void checkRate(KeyspaceInfo keyspace, Key max, long rate, long burst) {
+        BigInteger limit = remaining(keyspace, max)
+                .subtract(BigInteger.valueOf(burst))
+                .max(BigInteger.ZERO)
+                .divide(YEAR_SECONDS);
         if (BigInteger.valueOf(rate).compareTo(limit) > 0) {
             throw CliException.invalid(
-                    "--rate: " + rate,
+                    "--rate: " + rate + (burst == 0 ? "" : " with --burst " + burst),
                     "at most " + limit
                             + ", or --yes: the ceiling would reach the maximum within a year, and a rate is never lowered");
         }

@@ -225,7 +225,10 @@ final class KeysCommand {
             if (!yes && update.rate().isPresent()) {
                 KeyspaceInfo before = client.keyspaces().details(name).info();
                 CostlyKeyChanges.checkRate(
-                        before, max == null ? before.max() : max, update.rate().orElseThrow());
+                        before,
+                        max == null ? before.max() : max,
+                        update.rate().orElseThrow(),
+                        update.burst().orElse(0));
             }
             KeyspaceDetails updated = client.keyspaces().update(name, update);
             showChange(updated, "ends with", updated.info().max());

@@ -185,10 +185,19 @@ final class KeysCommandTest {
     }
 
     @Test
+    void aBurstThatUsesUpTheRangeNeedsAYes() {
+        assertThat(keys("create small --width 31").exitCode()).isZero();
+
+        assertThat(keys("update small --rate 1 --burst 10000000000").talk()).contains("--burst", "within a year");
+        assertThat(keys("update small --rate 1 --burst 1000").exitCode()).isZero();
+    }
+
+    @Test
     void aKeyspaceIsChangedRetiredWithAYesAndResumed() {
         createInvoice();
 
         assertThat(keys("advance invoice --to 500").talk()).contains("new backup");
+
         assertThat(keys("update invoice --max 9999999").talk()).doesNotContain("new backup");
         assertThat(keys("update invoice --rate 1000").talk()).contains("within a year");
         assertThat(keys("advance invoice --to 9000000").talk()).contains("more than half");

@@ -91,9 +91,9 @@ final class KeyspaceLifeCycle {
         if (keyspace.spec().isRetired()) {
             requireRoom(draft);
         }
-        Uint128 highest = keyspace.spec().ceiling() == null
-                ? keyspace.maxResumption(Limits.MAX_SKIPPED_KEYS)
-                : highestMark(keyspace);
+        Uint128 highest = draft.rules().keyspaces().hasLifeCycle()
+                ? highestMark(keyspace, Long.MAX_VALUE)
+                : keyspace.maxResumption(Limits.MAX_SKIPPED_KEYS);
         if (keyspace.highWaterMark().isAbove(from) || from.isAbove(highest)) {
             throw Rejection.invalid("from", from, keyspace.highWaterMark() + ", the high-water mark, to " + highest);
         }
@@ -141,7 +141,9 @@ final class KeyspaceLifeCycle {
         if (!to.isAbove(keyspace.highWaterMark())) {
             return keyspace;
         }
-        Uint128 highest = highestMark(keyspace).min(keyspace.spec().max());
+        // A range beyond a long keeps room for use, restores and resumptions.
+        long maxCount = keyspace.spec().width() < Long.SIZE ? Long.MAX_VALUE : 1L << 62;
+        Uint128 highest = highestMark(keyspace, maxCount).min(keyspace.spec().max());
         if (to.isAbove(highest)) {
             throw Rejection.invalid("to", to, keyspace.spec().start() + " to " + highest);
         }
@@ -208,9 +210,9 @@ final class KeyspaceLifeCycle {
     }
 
     /** The counts of the ledger have to fit a long. */
-    private static Uint128 highestMark(Keyspace keyspace) {
+    private static Uint128 highestMark(Keyspace keyspace, long maxCount) {
         long passed = keyspace.spec().start().distanceTo(keyspace.highWaterMark());
-        return keyspace.maxResumption(Long.MAX_VALUE - passed);
+        return keyspace.maxResumption(Math.max(0, maxCount - passed));
     }
 
     private static Keyspace skipTo(Draft draft, Keyspace keyspace, Uint128 mark) {

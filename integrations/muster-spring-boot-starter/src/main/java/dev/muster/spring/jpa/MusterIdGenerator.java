@@ -11,9 +11,12 @@ import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.math.BigInteger;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.hibernate.MappingException;
@@ -46,6 +49,10 @@ public final class MusterIdGenerator
             keyspace -> keyspace.next().toBigInteger(),
             String.class,
             keyspace -> keyspace.next().toString());
+
+    /** The clients that have waited in vain, so that an outage delays the start once, and not for each entity. */
+    private static final Set<MusterClient> UNANSWERED =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     private transient @Nullable BeanFactory beans;
     private transient @Nullable Supplier<Object> ids;
@@ -88,8 +95,14 @@ public final class MusterIdGenerator
                 .map(reserve -> client.keyspace(name, reserve))
                 .orElseGet(() -> client.keyspace(name));
         try {
-            keyspace.prefetch();
+            if (!UNANSWERED.contains(client)) {
+                keyspace.prefetch();
+            }
         } catch (MusterException e) {
+            if (e.reason() == MusterException.Reason.UNAVAILABLE
+                    || e.reason() == MusterException.Reason.UNKNOWN_OUTCOME) {
+                UNANSWERED.add(client);
+            }
             LOG.warn("keyspace {} gives no ids yet, and inserts fail while that lasts: {}", name, e.getMessage());
         }
         return keyspace;

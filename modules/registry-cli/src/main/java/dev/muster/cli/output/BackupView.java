@@ -39,7 +39,7 @@ public final class BackupView {
         if (!open.isEmpty()) {
             output.talk("keyspaces that continue by their rate, if the clocks are right: " + String.join(", ", open));
             output.talk(
-                    "if one of them was advanced, resumed or given a higher rate after this backup, it can repeat numbers: run 'muster keys advance' before clients reach the cluster");
+                    "if one of them was advanced, resumed or given a higher rate or a new burst after this backup, it can repeat numbers: run 'muster keys advance' before clients reach the cluster");
         }
         if (!closed.isEmpty()) {
             output.talk("closed until 'muster keys resume NAME --from NUMBER': " + String.join(", ", closed));

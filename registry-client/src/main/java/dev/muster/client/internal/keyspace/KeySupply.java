@@ -5,6 +5,7 @@ import dev.muster.client.KeySet;
 import dev.muster.client.MusterException.Reason;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
+import dev.muster.client.internal.routing.Times;
 import dev.muster.client.internal.session.ClientSession;
 import dev.muster.client.internal.session.PendingWrite;
 import dev.muster.v1.NextKeySetRequest;
@@ -30,6 +31,9 @@ import org.slf4j.LoggerFactory;
  * {@link #lastFailure}.
  */
 final class KeySupply {
+    /** An operator may raise the ceiling long before the time that the registry has named. */
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
+
     private static final Duration DEFAULT_RESERVE = Duration.ofMinutes(10);
     private static final Logger LOG = LoggerFactory.getLogger(KeySupply.class);
 
@@ -191,7 +195,9 @@ final class KeySupply {
     private void failed(Throwable failure) {
         lastFailure = failure;
         KeySetRequests.pauseAfter(failure)
-                .ifPresentOrElse(pause -> loop.schedule(pause, () -> finish(null)), () -> finish(failure));
+                .ifPresentOrElse(
+                        pause -> loop.schedule(Times.shorter(pause, MAX_PAUSE), () -> finish(null)),
+                        () -> finish(failure));
     }
 
     private void finish(@Nullable Throwable failure) {

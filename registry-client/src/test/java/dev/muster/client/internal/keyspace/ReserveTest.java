@@ -193,7 +193,8 @@ class ReserveTest {
         assertThat(failure(set).reason()).isEqualTo(MusterException.Reason.LIMIT);
 
         CompletableFuture<Key> next = CompletableFuture.supplyAsync(keys::next);
-        throttle(stream, THROTTLED);
+        // An operator may raise the ceiling at any time, so the client does not wait this long.
+        throttle(stream, THROTTLED.toBuilder().setRetryAfterMillis(3_600_000).build());
         throttle(stream, THROTTLED);
         await().untilAsserted(() ->
                 assertThatThrownBy(() -> keys.next(Duration.ZERO)).hasMessageContainingAll("LIMIT", "ceiling"));
