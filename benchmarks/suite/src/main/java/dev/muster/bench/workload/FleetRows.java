@@ -35,7 +35,7 @@ public final class FleetRows {
 
     /** The suites that measure those of the workloads that are selected. */
     public static List<Suite> suites(Scale scale, Predicate<String> wants) {
-        return List.of(new SharedClusterSuite(scale, wants), returning(scale));
+        return List.of(new SharedClusterSuite(scale, wants), returning(scale), new CrashSuite());
     }
 
     private static Suite returning(Scale scale) {
@@ -51,6 +51,8 @@ public final class FleetRows {
         String returning = returning(scale).workloads().get(0);
         List<Comparison> all = new ArrayList<>(List.of(
                 new Comparison(MANY_CLIENTS, Figure.OPERATIONS_PER_SECOND, PEERS),
+                new Comparison(MANY_CLIENTS, Figure.OPERATIONS_PER_SECOND, PREVIOUS),
+                new Comparison(new CrashSuite().workloads().get(0), Figure.LONGEST_MILLIS, PEERS),
                 new Comparison(LONE_WRITE, Figure.P50_MILLIS, ETCD),
                 new Comparison(LONE_WRITE, Figure.P50_MILLIS, ZOOKEEPER),
                 new Comparison(LONE_LOOKUP, Figure.OPERATIONS_PER_SECOND, ZOOKEEPER),
@@ -70,6 +72,8 @@ public final class FleetRows {
                 new Comparison(events(scale), Figure.EVENTS_PER_SECOND, PEERS),
                 new Comparison(events(scale), Figure.EVENTS_PER_SECOND, PREVIOUS)));
         for (String delay : DELAYS) {
+            all.add(new Comparison(delay, Figure.P50_MILLIS, ETCD));
+            all.add(new Comparison(delay, Figure.P99_MILLIS, ETCD));
             all.add(new Comparison(delay, Figure.P50_MILLIS, PREVIOUS));
             all.add(new Comparison(delay, Figure.P99_MILLIS, PREVIOUS));
         }

@@ -24,7 +24,7 @@ final class SharedClusterSuite implements Suite {
 
     private static final List<Cluster.Kind> WITH_PEERS =
             List.of(MusterCluster.KIND, EtcdCluster.KIND, ZooKeeperCluster.KIND);
-    private static final List<Cluster.Kind> RELEASES = List.of(MusterCluster.KIND, MusterCluster.PREVIOUS);
+
     private static final List<Cluster.Kind> RELEASES_AND_ETCD =
             List.of(MusterCluster.KIND, MusterCluster.PREVIOUS, EtcdCluster.KIND);
     private static final List<Cluster.Kind> ALL =
@@ -67,7 +67,7 @@ final class SharedClusterSuite implements Suite {
                         parts.of(List.of(FleetRows.MANY_CLIENTS), ALL, OWN_WARM_UP),
                         parts.of(List.of(FleetRows.MANY_LOOKUPS), ALL, OWN_WARM_UP),
                         parts.of(List.of(FleetRows.MANY_IN_FLIGHT), ALL, OWN_WARM_UP),
-                        parts.of(FleetRows.DELAYS, RELEASES, 2 * OWN_WARM_UP),
+                        parts.of(FleetRows.DELAYS, ALL, 2 * OWN_WARM_UP),
 
                         // The last one, because nodes that have restarted are cold.
                         parts.of(List.of(FleetRows.FAILOVER), ALL, 2 * OWN_WARM_UP))
