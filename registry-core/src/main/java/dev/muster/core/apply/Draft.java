@@ -283,7 +283,7 @@ final class Draft {
         return events.get(events.size() - 1);
     }
 
-    /** The services that the events so far are about, in order. */
+    /** Returns a new, ordered set of the services that the events so far are about. */
     Set<ServiceName> changedServices() {
         Set<ServiceName> services = new TreeSet<>();
         for (EventDraft event : events) {

@@ -65,7 +65,7 @@ final class RequestedInstance {
             return encoded;
         }
         Instance instance = parse(encoded);
-        return Fingerprint.encode(normalized ? instance : normalize(instance));
+        return Fingerprint.encode(normalized ? instance : normalize(instance, rules));
     }
 
     private boolean isNormalized() {
@@ -77,11 +77,11 @@ final class RequestedInstance {
                 && !values.hasRegistryFields();
     }
 
-    private static Instance normalize(Instance instance) {
+    private static Instance normalize(Instance instance, Validation rules) {
         return instance.toBuilder()
                 .setKey(InstanceName.of(instance.getKey()).toProto())
                 .setWeight(instance.getWeight() == 0 ? Limits.DEFAULT_WEIGHT : instance.getWeight())
-                .setStatus(status(instance))
+                .setStatus(status(instance, rules))
                 .clearLease()
                 .clearIncarnation()
                 .clearCreateRevision()
@@ -91,11 +91,12 @@ final class RequestedInstance {
                 .build();
     }
 
-    /** A caller that registers what it has read during maintenance does not mean to drain. */
-    private static Status status(Instance instance) {
+    /** A caller that registers what it has read during maintenance or a suspicion does not mean to set that status. */
+    private static Status status(Instance instance, Validation rules) {
         Overrides read = instance.getOverrides();
         boolean isShown =
-                instance.getStatus() == Status.STATUS_DRAINING && read.getMaintenance() && !read.hasDrainedBy();
+                (instance.getStatus() == Status.STATUS_DRAINING && read.getMaintenance() && !read.hasDrainedBy())
+                        || (instance.getStatus() == Status.STATUS_DOWN && read.getSuspected() && rules.hasSuspicions());
         Status status =
                 isShown && read.getOwnStatus() != Status.UNRECOGNIZED ? read.getOwnStatus() : instance.getStatus();
         return status == Status.STATUS_UNSPECIFIED ? Status.STATUS_UP : status;

@@ -5,23 +5,30 @@ import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.catalog.Suspects;
+import dev.muster.core.catalog.SystemMetadata;
+import dev.muster.core.lease.Lease;
 import dev.muster.core.maintenance.Coverage;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.core.session.Session;
 import dev.muster.internal.v1.ClearSuspicion;
 import dev.muster.internal.v1.SuspectSession;
+import dev.muster.v1.Instance;
 import dev.muster.v1.Suspicion;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Hides the instances of a client that has probably crashed, and serves them again. Its lease, locks and numbers are untouched. Stateless.
  *
  * <p>A suspicion can be wrong. So after each command, no service has more suspected instances than serving ones: at least half of the
- * instances that would serve without suspicions do serve, and so does the last one.
+ * instances that would serve without suspicions do serve. One of them has to be an instance that callers can rely on.
  */
 final class SuspicionChanges {
+    /** Keeps commands short. If none of so many serving instances is reliable, the service counts as having none. */
+    private static final int MAX_EXAMINED = 64;
+
     private SuspicionChanges() {}
 
     static CommandResult suspect(Draft draft, SuspectSession request) {
@@ -47,7 +54,8 @@ final class SuspicionChanges {
         return instance.serving()
                 && !Coverage.isExempt(instance)
                 && suspects.size() < Suspects.MAX
-                && suspects.of(instance.service()).size() + 1 <= serving(draft, instance.service()) - 1;
+                && suspects.of(instance.service()).size() + 1 <= serving(draft, instance.service()) - 1
+                && hasReliableInstanceBesides(draft, instance);
     }
 
     static CommandResult clear(Draft draft, ClearSuspicion request) {
@@ -69,10 +77,17 @@ final class SuspicionChanges {
         if (draft.catalog.suspects().size() == 0) {
             return;
         }
-        for (ServiceName service : draft.changedServices()) {
+        Set<ServiceName> services = draft.changedServices();
+        if (draft.command().hasExpireLeases()) {
+            // The event of a held lease names no service.
+            draft.catalog.suspects().all().forEach(suspect -> services.add(suspect.service()));
+        }
+        for (ServiceName service : services) {
             List<InstanceRecord> suspects = draft.catalog.suspects().of(service);
             suspects.sort(Comparator.comparingLong(InstanceRecord::modifyRevision));
-            while (suspects.size() > serving(draft, service)) {
+            while (!suspects.isEmpty()
+                    && (suspects.size() > serving(draft, service)
+                            || !hasReliableInstanceBesides(draft, suspects.get(0)))) {
                 change(
                         draft,
                         suspects.remove(suspects.size() - 1),
@@ -80,6 +95,30 @@ final class SuspicionChanges {
                         "its process may have crashed, but too few other instances serve");
             }
         }
+    }
+
+    private static boolean hasReliableInstanceBesides(Draft draft, InstanceRecord suspect) {
+        ServiceEntry service = draft.catalog.service(suspect.service());
+        int examined = 0;
+        for (InstanceRecord other : service == null ? List.<InstanceRecord>of() : service.unordered()) {
+            if (other.serving() && !other.id().equals(suspect.id())) {
+                if (isReliable(draft, other)) {
+                    return true;
+                }
+                if (++examined == MAX_EXAMINED) {
+                    break;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** A held instance is probably dead, one without weight gets no calls, and a copy is offered to no other site. */
+    private static boolean isReliable(Draft draft, InstanceRecord record) {
+        Lease lease = draft.leases.get(record.lease());
+        boolean isAlive = lease == null ? record.lease() == 0 : !lease.held();
+        Instance instance = record.toInstance();
+        return isAlive && instance.getWeight() > 0 && !SystemMetadata.isCopy(instance);
     }
 
     private static int serving(Draft draft, ServiceName name) {

@@ -106,6 +106,10 @@ public final class Validation {
         return level >= Maintenances.FEATURE_LEVEL;
     }
 
+    public boolean hasSuspicions() {
+        return level >= Suspects.FEATURE_LEVEL;
+    }
+
     boolean hasLevel(int required) {
         return level >= required;
     }

@@ -38,6 +38,10 @@ final class RaftReplicaTest {
         try (RaftGroupFixture group = new RaftGroupFixture(root, 3, patient)) {
             RaftReplica leader = group.replica(group.awaitLeader());
             for (int i = 0; i < 3; i++) {
+                // Alone at first, and then after more and more writes in a row, for which the leader begins to wait.
+                for (int earlier = 0; earlier < 50 * i; earlier++) {
+                    get(leader.submit(RaftGroupFixture.register("load", "l" + earlier)));
+                }
                 Result result = get(leader.submit(RaftGroupFixture.register("orders", "o" + i)));
                 long revision = result.getRegister().getHeader().getRevision();
                 for (int node = 0; node < 3; node++) {

@@ -71,8 +71,12 @@ final class CrashDecisionsTest {
     }
 
     @Test
-    void clientThatReturnsAtOnceIsNotSuspected() {
-        service.disconnect(start(2, follower).get(0), Duration.ZERO);
+    void resetClientReturnsInTimeAlthoughTheOtherNodesAreSilent() {
+        Member member = start(2, follower).get(0);
+        String machine = member.host().name();
+        var unused = network.cut((from, to) -> from.equals(machine) && !to.equals(follower.name()));
+
+        service.disconnect(member, Duration.ZERO);
 
         assertNobodyIsSuspected();
     }
