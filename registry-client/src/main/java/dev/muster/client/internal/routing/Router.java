@@ -55,11 +55,6 @@ public final class Router {
 
     private long newTermUntilNanos;
 
-    /** The address for the next stream of the session, whatever the home is; see {@link #sessionReset}. */
-    private @Nullable String resetAddress;
-
-    private @Nullable Route secondChance;
-
     public Router(List<String> endpoints, LongSupplier clock, RandomGenerator random, Actions actions) {
         this.clock = clock;
         this.random = random;
@@ -80,27 +75,11 @@ public final class Router {
     /** Selects the route for the next stream of the session. */
     public Route routeSession(Traffic traffic) {
         session = traffic;
-        secondChance = resetAddress == null ? null : route(session, resetAddress);
-        resetAddress = null;
-        return secondChance != null
-                ? secondChance
-                : route(session, rate.isBusy() ? nodes.leaderOrHome() : nodes.home());
-    }
-
-    /**
-     * The connection of a session that has to return quickly was closed. Its next stream tries the same address, which answers or refuses at
-     * once. Another node may be silent for longer than the grace of crash detection.
-     */
-    public void sessionReset(Route route) {
-        resetAddress = route.address();
+        return route(session, rate.isBusy() ? nodes.leaderOrHome() : nodes.home());
     }
 
     /** The leader has answered the hello. Its term counts even if it is lower: another cluster has other terms. */
     public void sessionAccepted(Route route, String leader, long term) {
-        if (route == secondChance) {
-            nodes.add(route.address());
-            nodes.adopt(route);
-        }
         if (!route.isProven) {
             route.isProven = true;
             session.sinceNanos = now();

@@ -419,9 +419,6 @@ public final class ClientSession {
         monitor.failed(ConnectionMonitor.Stream.SESSION, from.address(), failure);
         // The end of an open stream may only mean that its token is older than the one of the next stream.
         boolean refused = phase == Phase.CONNECTING && failure.isRefusal() && failures.isRefusedEverywhere();
-        if (crashDetection && phase == Phase.OPEN && !failure.answered() && !nodePool.isConnected(from.route())) {
-            router.sessionReset(from.route());
-        }
         phase = Phase.BACKING_OFF;
         pausesIdly = !requests.awaitsAnswer();
         reportWait();
