@@ -54,6 +54,7 @@ public final class Router {
     private long roundTripNanos;
 
     private long newTermUntilNanos;
+    private boolean retriesAfterReset;
 
     public Router(List<String> endpoints, LongSupplier clock, RandomGenerator random, Actions actions) {
         this.clock = clock;
@@ -68,6 +69,14 @@ public final class Router {
 
     public Nodes nodes() {
         return nodes;
+    }
+
+    /**
+     * From now on, a working connection that is closed is first replaced at the same address, which answers or refuses at once. Another node
+     * may be silent for longer than the grace of crash detection.
+     */
+    public void retryAfterReset() {
+        retriesAfterReset = true;
     }
 
     // ---- session and views ------------------------------------------------------------------------------------------
@@ -244,6 +253,7 @@ public final class Router {
         if (excused || !nodes.isCurrent(route)) {
             return;
         }
+        boolean wasReset = route.isProven && route.isEstablished(now) && failure.delivered() && !connected;
         route.isProven = false;
         Duration minAge = storm.expectsSlowAnswers(now) ? Times.STORM_PATIENCE : Times.MIN_CONNECTION_AGE;
         boolean mayReachAnother = (nodes.isShared(address) && now - route.createdNanos >= minAge.toNanos())
@@ -258,7 +268,7 @@ public final class Router {
         }
         if (failure.answered()) {
             nodes.leave(address);
-        } else if (nodes.addresses().contains(address)) {
+        } else if (nodes.addresses().contains(address) && !(wasReset && retriesAfterReset)) {
             nodes.drop(address);
             actions.refreshMembers();
         }

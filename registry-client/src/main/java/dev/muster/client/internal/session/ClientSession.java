@@ -172,6 +172,7 @@ public final class ClientSession {
     /** Lets each further stream ask for crash detection. */
     public void enableCrashDetection() {
         crashDetection = true;
+        router.retryAfterReset();
     }
 
     public void addListener(SessionListener listener) {
