@@ -147,17 +147,33 @@ final class LeaderLivenessProbe implements ReplicaListener, AutoCloseable {
             }
             try (SilentLeader.Watch watch = silence.watch(leader, new TcpHandshakes(address), roundTrip)) {
                 while (staysOpen(socket, watch.delay())) {
-                    Optional<SilentLeader.Verdict> verdict = watch.check();
-                    if (verdict.isPresent()) {
-                        succeed(leader, watch, verdict.get());
+                    if (actsOnVerdict(leader, watch)) {
                         return false;
                     }
                 }
             }
             return isCurrent(leader);
         } catch (IOException notConnected) {
+            watchWithoutConnection(leader, address);
             return false;
         }
+    }
+
+    /** A full link may admit no new connection. The other follower still needs this one to give up a leader that has yielded. */
+    private void watchWithoutConnection(Leadership leader, InetSocketAddress address) throws InterruptedException {
+        try (SilentLeader.Watch watch = silence.watch(leader, new TcpHandshakes(address), Duration.ZERO)) {
+            while (silence.isCongested() && isCurrent(leader) && !actsOnVerdict(leader, watch)) {
+                pause(leader, watch.delay().toMillis() + 1);
+            }
+        }
+    }
+
+    private boolean actsOnVerdict(Leadership leader, SilentLeader.Watch watch) throws InterruptedException {
+        Optional<SilentLeader.Verdict> verdict = watch.check();
+        if (verdict.isPresent()) {
+            succeed(leader, watch, verdict.get());
+        }
+        return verdict.isPresent();
     }
 
     private static boolean staysOpen(Socket socket, Duration time) {

@@ -107,6 +107,10 @@ final class SilentLeader {
         return givenUpTerm == term;
     }
 
+    boolean isCongested() {
+        return timeouts.congestion().isPresent();
+    }
+
     /** Begins to watch a leader. {@code roundTrip} is the time of a handshake with its host. */
     Watch watch(Leadership leader, Handshakes handshakes, Duration roundTrip) {
         return new Watch(leader, handshakes, Math.min(roundTrip.toNanos(), heartbeats.idle()));

@@ -33,6 +33,7 @@ final class LeaderLivenessProbeTest {
     private final CompletableFuture<Void> comparingLogs = new CompletableFuture<>();
 
     private boolean hasBacklog;
+    private SilentLeader silence = SilentLeaderTest.withoutSilence();
     private ServerSocket leader;
     private LeaderLivenessProbe probe;
 
@@ -69,6 +70,16 @@ final class LeaderLivenessProbeTest {
         leader.close();
         follow("n1");
         await().during(Duration.ofMillis(700)).until(elections::isEmpty);
+    }
+
+    @Test
+    void aCongestedLeaderIsWatchedAlthoughNoConnectionGetsThrough() throws IOException {
+        silence = SilentLeaderTest.afterYield();
+        leader.close();
+
+        follow("n1");
+
+        await().until(() -> elections.contains(LEADERSHIP));
     }
 
     @Test
@@ -146,7 +157,7 @@ final class LeaderLivenessProbeTest {
                     comparingLogs.complete(null);
                     return logComparisons.getOrDefault(peer.node(), 0);
                 },
-                SilentLeaderTest.withoutSilence(),
+                silence,
                 (ended, why) -> elections.add(ended));
         return probe;
     }

@@ -40,6 +40,16 @@ final class SilentLeaderTest {
         return new SilentLeaderTest().silence;
     }
 
+    /** Returns an instance on a congested link, whose leader has stepped down a while ago. */
+    static SilentLeader afterYield() {
+        SilentLeaderTest test = new SilentLeaderTest();
+        test.contact.onLeaderContact();
+        test.timeouts.congestion().onNotice();
+        test.network.views.put("n2", WITHOUT_LEADER);
+        test.nanos += TIMEOUT.toNanos();
+        return test.silence;
+    }
+
     @Test
     void aLostHostIsReplacedQuicklyOnceAMinute() {
         assertThat(verdictAfterEntry()).isEqualTo("HOST_LOST after 200 ms");
