@@ -4,13 +4,14 @@ package dev.muster.server.lease;
 import com.google.common.collect.Comparators;
 import dev.muster.core.Limits;
 import dev.muster.core.RegistryState;
+import dev.muster.core.apply.Registry;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.Suspects;
 import dev.muster.core.event.EventRecord;
 import dev.muster.internal.v1.ClearSuspicion;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.ReportDisconnectRequest;
-import dev.muster.internal.v1.SuspectSession;
+import dev.muster.internal.v1.Stamp;
 import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaListener;
@@ -18,7 +19,6 @@ import dev.muster.server.task.EventLoop;
 import dev.muster.server.task.Platform;
 import dev.muster.v1.ClientHello;
 import dev.muster.v1.EventType;
-import dev.muster.v1.Result;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -42,6 +42,7 @@ public final class CrashDetector implements ReplicaListener {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
     private static final Duration MAX_GRACE = Duration.ofMillis(Limits.MAX_TTL_MILLIS);
     private static final int GRACE_FACTOR = 4;
+    private static final Duration LONGER_GRACE_LASTS = Duration.ofHours(1);
 
     /** A session that has had a stream at this node. */
     private static final class Client {
@@ -49,6 +50,7 @@ public final class CrashDetector implements ReplicaListener {
         private boolean wantsDetection;
         private int streams;
         private Duration grace;
+        private long clearedNanos;
 
         Client(Duration grace) {
             this.grace = grace;
@@ -64,7 +66,7 @@ public final class CrashDetector implements ReplicaListener {
     private final DisconnectBurst burst;
     private final Map<Long, Client> clients = new HashMap<>();
 
-    /** The evidence against each session whose grace runs. */
+    /** The evidence against each session that has not returned. */
     private final Map<Long, ReportDisconnectRequest> missing = new HashMap<>();
 
     private final Set<Long> clearing = new HashSet<>();
@@ -120,6 +122,9 @@ public final class CrashDetector implements ReplicaListener {
             if (burst.add(evidence.getSession(), loop.nanos())) {
                 missing.clear();
             } else if (client.wantsDetection && evidence.getGeneration() == client.generation) {
+                if (loop.nanos() - client.clearedNanos > LONGER_GRACE_LASTS.toNanos()) {
+                    client.grace = firstGrace;
+                }
                 missing.put(evidence.getSession(), evidence);
                 awaitReturn(evidence, client);
             }
@@ -142,14 +147,17 @@ public final class CrashDetector implements ReplicaListener {
             return;
         }
         if (isOnTime) {
-            SuspectSession.Builder suspect = SuspectSession.newBuilder()
+            Command.Builder suspect = newCommand();
+            suspect.getSuspectSessionBuilder()
                     .setSession(evidence.getSession())
                     .setGraceMillis(Math.toIntExact(client.grace.toMillis()));
-            var unused = submit(Command.newBuilder().setSuspectSession(suspect));
-        } else {
-            missing.put(evidence.getSession(), evidence);
-            awaitReturn(evidence, client);
+            if (!Registry.apply(replica.state(), suspect.build()).events().isEmpty()) {
+                var unused = replica.submit(suspect.build());
+            }
         }
+        // A service that cannot spare the instance now may be able to later.
+        missing.put(evidence.getSession(), evidence);
+        awaitReturn(evidence, client);
     }
 
     private boolean maySuspect(ReportDisconnectRequest evidence) {
@@ -169,12 +177,14 @@ public final class CrashDetector implements ReplicaListener {
     }
 
     private void clear(long session, Client client) {
-        var unused = submit(Command.newBuilder()
-                        .setClearSuspicion(ClearSuspicion.newBuilder().setSession(session)))
+        var unused = replica.submit(newCommand()
+                        .setClearSuspicion(ClearSuspicion.newBuilder().setSession(session))
+                        .build())
                 .whenCompleteAsync(
                         (result, failure) -> {
                             if (failure == null && !result.hasError()) {
                                 client.grace = Comparators.min(client.grace.multipliedBy(GRACE_FACTOR), MAX_GRACE);
+                                client.clearedNanos = loop.nanos();
                                 onFalseSuspicion.run();
                             }
                             loop.schedule(RETRY_INTERVAL, () -> {
@@ -185,9 +195,12 @@ public final class CrashDetector implements ReplicaListener {
                         loop);
     }
 
-    private CompletableFuture<Result> submit(Command.Builder command) {
-        command.getStampBuilder().setTerm(reaper.term()).setNode(replica.node()).setPrincipal(replica.node());
-        return replica.submit(command.build());
+    private Command.Builder newCommand() {
+        return Command.newBuilder()
+                .setStamp(Stamp.newBuilder()
+                        .setTerm(reaper.term())
+                        .setNode(replica.node())
+                        .setPrincipal(replica.node()));
     }
 
     private boolean exists(long session) {

@@ -144,7 +144,7 @@ final class CrashDecisionsTest {
     }
 
     @Test
-    void drainOfTheOtherInstanceLiftsTheSuspicion() {
+    void drainOfTheOtherInstanceLiftsTheSuspicionWhileItLasts() {
         start(2, leader).get(0).host().kill();
         pass(ofSeconds(1));
 
@@ -152,6 +152,10 @@ final class CrashDecisionsTest {
                 Change.update(InstanceKey.of("app", "2"), InstanceUpdate.none().status(InstanceStatus.DRAINING)));
 
         assertThat(service.ids(SUSPICION_LIFTED)).containsExactly("1");
+        site.write(
+                Change.update(InstanceKey.of("app", "2"), InstanceUpdate.none().status(InstanceStatus.UP)));
+        pass(ofMillis(600));
+        assertThat(service.ids(SUSPICION_RAISED)).containsExactly("1", "1");
     }
 
     @Test
@@ -192,6 +196,18 @@ final class CrashDecisionsTest {
         slow.host().kill();
         pass(ofMillis(2_100));
         assertThat(service.instance(slow).isSuspected()).isTrue();
+    }
+
+    @Test
+    void longerGraceEndsAfterAnHour() {
+        Member slow = start(2, leader).get(0);
+        service.disconnect(slow, ofMillis(700));
+        pass(ofMinutes(61));
+
+        slow.host().kill();
+
+        pass(ofMillis(600));
+        assertThat(service.ids(SUSPICION_RAISED)).containsExactly("1", "1");
     }
 
     @Test

@@ -187,7 +187,7 @@ public final class ServicesCommand {
                             names = "--crash-detection",
                             paramLabel = "on|off",
                             description =
-                                    "With --hold: whether callers stop getting the instance within a second after this command is killed. Default: on, unless --ttl is given")
+                                    "With --hold: whether callers stop getting the instance within a second after this command is killed, if half of its service still serves. Default: on, unless --ttl is given")
                     @Nullable
                     String crashDetection) {
         ServiceInstance wanted = instance.apply(ServiceInstance.of(key));
