@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.selector;
 
+import dev.muster.v1.Instance;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
- * Selects instances by their metadata. This class defines the language for nodes and clients. Immutable.
+ * Selects instances by their metadata, version and zone. This class defines the language for nodes and clients. Immutable.
  *
  * <pre>
  * selector  = [ condition { "," condition } ]   all conditions have to hold
@@ -15,10 +17,16 @@ import java.util.Optional;
  *           | key "!=" value                    the entry is missing or has another value
  *           | key                               the entry exists
  *           | "!" key                           the entry is missing
+ *           | field "==" value                  the field of the instance has this value
+ *           | field "!==" value                 it has another value
+ * field     = "version" | "zone"
  * </pre>
  *
  * Keys and values are compared exactly. A value may be empty. Inside them, a backslash precedes each comma, equals sign, exclamation
  * mark, space and backslash, and no other character. So {@code a==b} and {@code a=b, c=d} are errors, and do not silently select nothing.
+ *
+ * <p>Fields have their own operators because any name, also one with a prefix, can be a key of the metadata. A node of release 0.5.0
+ * would look for that key and confirm the selector, but it refuses these operators.
  */
 public final class MetadataSelector {
     public static final int MAX_CHARS = 1024;
@@ -26,11 +34,21 @@ public final class MetadataSelector {
 
     private static final String SPECIAL = ",=! \\";
 
+    private static final String VERSION = "version";
+    private static final Set<String> FIELDS = Set.of(VERSION, "zone");
+
     private final List<Condition> conditions;
 
     /** Without a value, the condition is about the presence of the key. */
-    private record Condition(String key, Optional<String> value, boolean isNegated) {
-        boolean holds(Map<String, String> metadata) {
+    private record Condition(String key, Optional<String> value, boolean isNegated, boolean isField) {
+        Condition(String key, Optional<String> value, boolean isNegated) {
+            this(key, value, isNegated, false);
+        }
+
+        boolean holds(Map<String, String> metadata, String version, String zone) {
+            if (isField) {
+                return isNegated != value.orElseThrow().equals(key.equals(VERSION) ? version : zone);
+            }
             return isNegated
                     != (value.isEmpty()
                             ? metadata.containsKey(key)
@@ -82,9 +100,35 @@ public final class MetadataSelector {
         return conditions.isEmpty();
     }
 
-    /** Whether all conditions hold for an instance with this metadata. */
+    /** Whether a condition is about the version or the zone. */
+    public boolean usesFields() {
+        return conditions.stream().anyMatch(Condition::isField);
+    }
+
+    /** Returns a warning if a condition names a metadata entry where it may mean the field of that name. */
+    public Optional<String> warning() {
+        return conditions.stream()
+                .filter(condition -> !condition.isField() && FIELDS.contains(condition.key()))
+                .map(Condition::key)
+                .findFirst()
+                .map(key ->
+                        "the selector tests the metadata entry '%1$s'; for the %1$s of an instance, write %1$s==VALUE or %1$s!==VALUE"
+                                .formatted(key));
+    }
+
+    /** Whether all conditions hold for this instance. */
+    public boolean matches(Instance instance) {
+        return matches(instance.getMetadataMap(), instance.getVersion(), instance.getZone());
+    }
+
+    /** Whether all conditions hold for an instance with these values. */
+    public boolean matches(Map<String, String> metadata, String version, String zone) {
+        return conditions.stream().allMatch(condition -> condition.holds(metadata, version, zone));
+    }
+
+    /** Whether all conditions hold for an instance with this metadata, and without version and zone. */
     public boolean matches(Map<String, String> metadata) {
-        return conditions.stream().allMatch(condition -> condition.holds(metadata));
+        return matches(metadata, "", "");
     }
 
     private static final class Parser {
@@ -117,6 +161,12 @@ public final class MetadataSelector {
             }
             if (isMissing) {
                 return new Condition(key, Optional.empty(), true);
+            }
+            if (FIELDS.contains(key)) {
+                boolean isNegated = take("!==");
+                if (isNegated || take("==")) {
+                    return new Condition(key, Optional.of(word()), isNegated, true);
+                }
             }
             if (take("!=")) {
                 return new Condition(key, Optional.of(word()), true);
@@ -156,6 +206,7 @@ public final class MetadataSelector {
                             + (next < text.length()
                                     ? "not '" + text.charAt(next) + "' at position " + (next + 1)
                                     : "but the last key is missing")
+                            + "; only version and zone take == and !=="
                             + "; inside a key or value, write a backslash before ',', '=', '!', a space or a backslash");
         }
     }

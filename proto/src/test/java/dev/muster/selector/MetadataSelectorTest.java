@@ -92,4 +92,11 @@ final class MetadataSelectorTest {
         assertThatThrownBy(() -> MetadataSelector.parse("a,".repeat(16) + "a"))
                 .hasMessageContaining("at most 16 conditions");
     }
+
+    @Test
+    void metadataEntryWithTheNameOfAFieldGetsAWarning() {
+        assertThat(MetadataSelector.parse("env,version!=2").warning().orElseThrow())
+                .contains("version!==VALUE");
+        assertThat(MetadataSelector.parse("env,version!==2,zone==a").warning()).isEmpty();
+    }
 }

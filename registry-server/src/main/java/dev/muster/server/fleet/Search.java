@@ -38,13 +38,14 @@ final class Search {
         port = isAddress && address.group("port") != null ? Integer.parseInt(address.group("port")) : 0;
         int sign = typed.indexOf('=');
         hasEntry = sign > 0 ? withEntry(typed.substring(0, sign), typed.substring(sign + 1)) : item -> false;
-        isSelected = typed.contains(",") || typed.contains("!") ? selectedBy(typed) : item -> false;
+        isSelected =
+                typed.contains(",") || typed.contains("!") || typed.contains("==") ? selectedBy(typed) : item -> false;
     }
 
     private static Predicate<Inventory.Item> selectedBy(String typed) {
         try {
             MetadataSelector selector = MetadataSelector.parse(typed);
-            return item -> selector.matches(item.instance().toInstance().getMetadataMap());
+            return item -> selector.matches(item.instance().toInstance());
         } catch (MetadataSelector.InvalidException otherText) {
             return item -> false;
         }

@@ -10,9 +10,11 @@ import dev.muster.bridge.View;
 import dev.muster.config.HostPort;
 import dev.muster.config.node.Ports;
 import dev.muster.core.Locks;
+import dev.muster.core.Rejection;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.response.Body;
 import dev.muster.response.Texts;
+import dev.muster.selector.MetadataSelector;
 import dev.muster.server.http.json.JsonSchema;
 import dev.muster.server.replica.CatchUp;
 import dev.muster.server.rpc.access.LocalCaller;
@@ -44,6 +46,21 @@ final class PrometheusTargets {
 
     private PrometheusTargets() {}
 
+    /** The targets that a request asks for. {@code conditions} is the text of the selector. */
+    private record Wanted(String endpoint, String conditions, MetadataSelector selector) {
+        static Wanted by(Exchange exchange) {
+            String conditions = String.join(",", exchange.parameters().getOrDefault("selector", List.of()));
+            try {
+                return new Wanted(
+                        parameter(exchange, "endpoint", DEFAULT_ENDPOINT),
+                        conditions,
+                        MetadataSelector.parse(conditions));
+            } catch (MetadataSelector.InvalidException e) {
+                throw Rejection.invalid("selector", conditions, e.expected());
+            }
+        }
+    }
+
     static List<ApiRoute> routes(RegistryCalls calls, CatchUp catchUp, Function<LocalCaller, BridgeCaller> clients) {
         return List.of(
                 ApiRoute.plain(
@@ -53,7 +70,9 @@ final class PrometheusTargets {
                                 "endpoint",
                                 "the name of the endpoint, " + DEFAULT_ENDPOINT + " by default",
                                 "namespace",
-                                "only services of this namespace"),
+                                "only services of this namespace",
+                                "selector",
+                                "only instances that meet these conditions, such as env=prod,!canary"),
                         PrometheusTargets::schema,
                         new AfterCatchUp(
                                 catchUp,
@@ -86,7 +105,7 @@ final class PrometheusTargets {
 
     /** The call checks the request, the permission and the rate, like any other. The targets come from one state. */
     private static void services(RegistryCalls calls, Exchange exchange, BridgeCaller client) {
-        String endpoint = parameter(exchange, "endpoint", DEFAULT_ENDPOINT);
+        Wanted wanted = Wanted.by(exchange);
         String namespace = parameter(exchange, "namespace", "");
         ListServicesRequest request = ListServicesRequest.newBuilder()
                 .setNamespace(namespace)
@@ -100,28 +119,34 @@ final class PrometheusTargets {
             Iterable<String> targets = Texts.each(
                     services,
                     service -> view.includes(service.name()) && !(namespace.isEmpty() && Locks.isLock(service))
-                            ? Lists.transform(service.instances(), instance -> targets(instance.toInstance(), endpoint))
+                            ? Lists.transform(service.instances(), instance -> targets(instance.toInstance(), wanted))
                             : List.of(""));
             long heldBytes = namespace.isEmpty() ? 0 : (long) Body.REFERENCE_BYTES * admitted.getTotal();
             exchange.respond(Response.json(Body.streamed(Texts.list("[", targets, ",", "]\n"), heldBytes)));
         });
     }
 
-    private static String targets(Instance instance, String endpoint) {
+    private static String targets(Instance instance, Wanted wanted) {
+        if (!wanted.selector().matches(instance)) {
+            return "";
+        }
         return instance.getEndpointsList().stream()
-                .filter(each -> each.getName().equals(endpoint))
-                .map(each -> target(address(each.getHost(), each.getPort()), labels(instance))
+                .filter(each -> each.getName().equals(wanted.endpoint()))
+                .map(each -> target(address(each.getHost(), each.getPort()), labels(instance, wanted.conditions()))
                         .toString())
                 .collect(Collectors.joining(","));
     }
 
-    private static JsonObject labels(Instance instance) {
+    private static JsonObject labels(Instance instance, String selector) {
         JsonObject labels = new JsonObject();
         labels.addProperty("__meta_muster_namespace", instance.getKey().getNamespace());
         labels.addProperty("__meta_muster_service", instance.getKey().getService());
         labels.addProperty("__meta_muster_id", instance.getKey().getId());
         labels.addProperty("__meta_muster_zone", instance.getZone());
         labels.addProperty("__meta_muster_version", instance.getVersion());
+        if (!selector.isEmpty()) {
+            labels.addProperty("__meta_muster_selector", selector);
+        }
         instance.getMetadataMap()
                 .forEach((name, value) -> labels.addProperty(
                         "__meta_muster_metadata_" + NOT_IN_LABELS.matcher(name).replaceAll("_"), value));

@@ -33,6 +33,7 @@ final class SearchTest extends FleetFixture {
         default/orders/gone-1     | orders[gone-1] 1
         orders/w-2                | ''
         api=http://10.0.0.5:80    | orders[k7f-2] 1
+        version==2.1-RC           | orders[k7f-2] 1
         team,team!=Pay            | web[w-3] 1
         !team                     | web[w-1, w-2, w-10] 3
         team,                     | ''

@@ -696,6 +696,11 @@ final class HttpApiTest {
         assertThat(target.getAsJsonArray("targets").get(0).getAsString()).isEqualTo("10.0.0.1:8080");
         assertThat(target.getAsJsonObject("labels").get("__meta_muster_zone").getAsString())
                 .isEqualTo("z1");
+        String selected = "/v1/prometheus/services?selector=";
+        assertThat(send("GET", selected + "zone==z1", "").body()).contains("\"__meta_muster_selector\":\"zone==z1\"");
+        assertThat(send("GET", selected + "zone==z1&selector=canary", "").body())
+                .isEqualTo("[]\n");
+        assertError(send("GET", selected + "env==prod", ""), 400, "INVALID");
         assertThat(send("GET", "/v1/prometheus/nodes", "").body()).contains("__meta_muster_node");
         ready = false;
         assertThat(send("GET", "/v1/prometheus/services", "").body())

@@ -2,8 +2,10 @@
 package dev.muster.server.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import com.google.gson.Gson;
 import dev.muster.server.replica.Replicas;
 import dev.muster.v1.BatchRequest;
 import dev.muster.v1.Instance;
@@ -17,8 +19,13 @@ import dev.muster.v1.Moment;
 import dev.muster.v1.RegisterRequest;
 import dev.muster.v1.ServiceSummary;
 import dev.muster.v1.Status;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,6 +33,10 @@ import org.junit.jupiter.api.Test;
 /** Selectors in lookups and lists by gRPC. */
 final class SelectorTest {
     private final TestNode node = TestNode.leader();
+
+    private record Sample(String id, String version, String zone, Map<String, String> metadata) {}
+
+    private record Cases(List<Sample> instances, Map<String, List<String>> selected, Map<String, String> refused) {}
 
     @BeforeEach
     void fill() {
@@ -103,6 +114,34 @@ final class SelectorTest {
         assertThat(pages("env=prod", 100))
                 .extracting(ListServicesResponse::getServicesCount)
                 .containsExactly(0, 2);
+    }
+
+    @Test
+    void nodePassesTheCasesOfAllClients() throws IOException {
+        Cases cases = new Gson()
+                .fromJson(Files.readString(Path.of("../proto/src/test/resources/selector-cases.json")), Cases.class);
+        for (Sample each : cases.instances()) {
+            node.registry()
+                    .register(RegisterRequest.newBuilder()
+                            .setInstance(Replicas.instance("cases", each.id()).toBuilder()
+                                    .setVersion(each.version())
+                                    .setZone(each.zone())
+                                    .clearMetadata()
+                                    .putAllMetadata(each.metadata()))
+                            .build());
+        }
+        Function<String, List<Instance>> lookup = selector -> node.registry()
+                .lookup(orders(selector).setService("cases").build())
+                .getInstancesList();
+
+        cases.selected()
+                .forEach((selector, ids) -> assertThat(lookup.apply(selector))
+                        .as(selector)
+                        .extracting(instance -> instance.getKey().getId())
+                        .isEqualTo(ids));
+        cases.refused()
+                .forEach((selector, reason) ->
+                        assertThatThrownBy(() -> lookup.apply(selector)).hasMessageContaining(reason));
     }
 
     @Test

@@ -8,7 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the selector of a request to instances of the catalog. Consecutive instances that share their metadata are parsed once.
+ * Applies the selector of a request to instances of the catalog. Consecutive instances that share their metadata are parsed once, unless
+ * the selector tests fields: their zones may differ.
  * Confined to one thread.
  */
 final class Selection {
@@ -40,8 +41,8 @@ final class Selection {
         if (selector.selectsAll()) {
             return true;
         }
-        if (previous == null || !instance.sharesMetadataWith(previous)) {
-            previousMatches = selector.matches(instance.toInstance().getMetadataMap());
+        if (previous == null || selector.usesFields() || !instance.sharesMetadataWith(previous)) {
+            previousMatches = selector.matches(instance.toInstance());
             previous = instance;
         }
         return previousMatches;
