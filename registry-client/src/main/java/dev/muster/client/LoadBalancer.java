@@ -28,6 +28,8 @@ import java.util.function.Supplier;
  * }
  * }</pre>
  *
+ * <p>To leave instances out, pass a {@linkplain ServiceView#select(String) view with a selector}.
+ *
  * <p>With a zone, it selects instances of other zones only if the zone has none left. Create one balancer for each service,
  * and keep it. Thread-safe; a choice takes no lock.
  */

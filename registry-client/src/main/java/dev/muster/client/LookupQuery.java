@@ -84,10 +84,12 @@ public record LookupQuery(
     /**
      * Returns a copy that selects only instances whose metadata meets all conditions, such as {@code env=prod,!canary}. A condition is
      * {@code KEY=VALUE}, {@code KEY!=VALUE} (also if the key is missing), {@code KEY} (present) or {@code !KEY} (missing). Inside a key
-     * or value, a backslash precedes each comma, equals sign, exclamation mark, space and backslash.
+     * or value, a backslash precedes each comma, equals sign, exclamation mark, space and backslash. {@code version==VALUE},
+     * {@code version!==VALUE}, {@code zone==VALUE} and {@code zone!==VALUE} test those fields of an instance.
      *
      * <p>The lookup fails with {@link MusterException.Reason#INVALID} if the selector is invalid, or if the query has an id. Nodes before
-     * release 0.5.0 return all instances, and the client selects; {@link LookupResult#held} is then an upper bound.
+     * release 0.5.0 return all instances, and the client selects; {@link LookupResult#held} is then an upper bound. The same
+     * holds for version and zone with nodes of 0.5.0.
      */
     public LookupQuery selector(String newSelector) {
         return new LookupQuery(

@@ -81,6 +81,22 @@ public interface ServiceView extends AutoCloseable {
      */
     Subscription onChange(Consumer<ServiceSnapshot> listener);
 
+    /**
+     * Returns a view of only the instances that match a {@linkplain LookupQuery#selector selector}, such as {@code !canary}. An instance
+     * enters and leaves it when its metadata changes. Listeners are also called for changes of other instances. Both views share one
+     * watch, so closing either closes both.
+     *
+     * @throws IllegalArgumentException if the text is no selector
+     */
+    default ServiceView select(String selector) {
+        return select(InstanceSelector.parse(selector));
+    }
+
+    /** Like {@link #select(String)}, with a parsed selector. */
+    default ServiceView select(InstanceSelector selector) {
+        return selector.selectsAll() ? this : new SelectedView(this, selector);
+    }
+
     /** Stops the updates. The last list remains readable. */
     @Override
     void close();

@@ -4,11 +4,13 @@ package dev.muster.tests.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
+import static org.awaitility.Awaitility.await;
 
 import dev.muster.cli.InProcessCli;
 import dev.muster.client.Change;
 import dev.muster.client.Consistency;
 import dev.muster.client.InstanceStatus;
+import dev.muster.client.LoadBalancer;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.LookupResult;
 import dev.muster.client.Moment;
@@ -16,11 +18,14 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceQuery;
 import dev.muster.client.ServiceSummary;
+import dev.muster.client.ServiceView;
 import dev.muster.testing.ProcessLock;
 import dev.muster.testing.TestCluster;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,7 +33,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Java and the command line give the same answers, whether the node applies a selector or ignores it. */
+/** Java and the command line give the same answers, whether the node applies a selector, ignores it or refuses it. */
 @Tag("upgrade")
 @ExtendWith(ProcessLock.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -64,6 +69,8 @@ final class EarlierSelectorTest {
 
         checkLookups(client, before);
         checkLists(client, before);
+        checkFields(client);
+        checkView(client);
         checkCommands(Map.of("MUSTER_ENDPOINTS", String.join(",", cluster.endpoints()), "MUSTER_TIMEOUT", "30s"));
     }
 
@@ -100,7 +107,43 @@ final class EarlierSelectorTest {
                 .containsExactly("mail", "orders");
     }
 
+    private static void checkFields(MusterClient client) {
+        for (Consistency consistency : List.of(Consistency.LINEARIZABLE, Consistency.LOCAL)) {
+            LookupResult found = client.lookup(
+                    LookupQuery.of("orders").selector("zone!==eu-test").consistency(consistency));
+            assertThat(found.instances()).extracting(ServiceInstance::id).containsExactly("o-prod");
+            assertThat(found.notServing()).isOne();
+        }
+        assertThat(client.services(ServiceQuery.all().selector("version==2-orders,env=test")))
+                .extracting(ServiceSummary::service, ServiceSummary::instances, ServiceSummary::serving)
+                .containsExactly(tuple("orders", 2, 1));
+        assertThatThrownBy(() -> client.lookup(LookupQuery.of("no name").selector("zone==a")))
+                .hasMessageStartingWith("INVALID: service");
+    }
+
+    private static void checkView(MusterClient client) {
+        register(client, "pay", "a", "stable", InstanceStatus.UP);
+        register(client, "pay", "b", "canary", InstanceStatus.UP);
+        try (ServiceView view = client.view("pay").select("env!=canary,version==2-pay")) {
+            LoadBalancer balancer = LoadBalancer.of(view.ready().join(), "eu-canary");
+            AtomicReference<List<ServiceInstance>> reported = new AtomicReference<>(List.of());
+            view.onChange(list -> reported.set(list.serving()));
+            assertThat(balancer.choose().map(ServiceInstance::id)).contains("a");
+
+            register(client, "pay", "a", "canary", InstanceStatus.UP);
+            await().until(() -> balancer.choose().isEmpty());
+
+            register(client, "pay", "b", "stable", InstanceStatus.UP);
+            await().untilAsserted(() ->
+                    assertThat(reported.get()).extracting(ServiceInstance::id).containsExactly("b"));
+            assertThat(view.instances()).as("selected once").isSameAs(view.instances());
+        }
+    }
+
     private static void checkCommands(Map<String, String> environment) {
+        assertThat(InProcessCli.run(environment, "services", "get", "orders", "-l", "version!=2")
+                        .err())
+                .contains("version!==VALUE");
         InProcessCli.Result get = InProcessCli.run(environment, "services", "get", "orders", "-l", "env=prod");
         assertThat(get.out()).contains("o-prod ").doesNotContain("o-test");
         assertThat(get.err()).contains("1 more do not serve");
@@ -125,6 +168,8 @@ final class EarlierSelectorTest {
         return client.writeDirect(Change.register(ServiceInstance.of(service, id)
                         .endpoint("http", "127.0.0.1", 80)
                         .metadata("env", env)
+                        .zone("eu-" + env)
+                        .version("2-" + service)
                         .status(status)))
                 .position()
                 .revision();

@@ -45,7 +45,7 @@ final class ArgumentsFuzzTest implements FuzzTarget {
                         .findings("+999999999-11-22T03:00Z"),
                 Parser.ofText("selector", text -> !MetadataSelector.parse(text).selectsAll())
                         .refusingWith(MetadataSelector.InvalidException.class)
-                        .samples("env=prod,tier!=web,canary,!old", "a\\,b=c\\ d"),
+                        .samples("env=prod,tier!=web,canary,!old,zone==a,version!==2", "a\\,b=c\\ d"),
                 Parser.ofText("moment", text -> MomentArgument.parse(text).toMoment() != null)
                         .refusingWith(IllegalArgumentException.class)
                         .samples("4711", "10d", "2026-11-22T03:00:00Z"));

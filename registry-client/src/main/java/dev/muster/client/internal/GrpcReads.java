@@ -77,6 +77,9 @@ final class GrpcReads {
         LookupRequest all =
                 read.request().toBuilder().clearSelector().setAll(true).build();
         CompletableFuture<EncodedLookupResponse> complete = read.answer()
+                .exceptionallyCompose(failure -> fallback.mayHaveCaused(failure)
+                        ? calls.read(LOOKUP, all, deadline)
+                        : CompletableFuture.failedFuture(failure))
                 .thenCompose(first -> first.hasSelector() || first.getNotServing() == 0
                         ? CompletableFuture.completedFuture(first)
                         : calls.read(LOOKUP, all, deadline));
@@ -143,9 +146,7 @@ final class GrpcReads {
         SelectorFallback fallback = new SelectorFallback(query.selector());
         ListServicesRequest.Builder next = MessageMapper.listServices(query).setPageSize(PAGE_SIZE);
         Function<String, ListServicesResponse> fetch = token -> {
-            ListServicesResponse page = blocking.awaitRead(calls.read(
-                    RegistryGrpc.getListServicesMethod(),
-                    next.setPageToken(token).build()));
+            ListServicesResponse page = page(next.setPageToken(token).build(), fallback);
             if (next.hasAt() && !page.getNextPageToken().isEmpty()) {
                 next.setAt(MessageMapper.moment(Moment.of(page.getHeader().getRevision())));
             }
@@ -155,6 +156,19 @@ final class GrpcReads {
         };
         return Pages.stream(fetch, ListServicesResponse::getServicesList, ListServicesResponse::getNextPageToken)
                 .map(MessageMapper::summary);
+    }
+
+    private ListServicesResponse page(ListServicesRequest request, SelectorFallback fallback) {
+        try {
+            return blocking.awaitRead(calls.read(RegistryGrpc.getListServicesMethod(), request));
+        } catch (MusterException e) {
+            if (!fallback.mayHaveCaused(e)) {
+                throw e;
+            }
+            return blocking.awaitRead(calls.read(
+                    RegistryGrpc.getListServicesMethod(),
+                    request.toBuilder().clearSelector().build()));
+        }
     }
 
     private LookupResult allInstances(dev.muster.v1.ServiceSummary service, ListServicesRequestOrBuilder list) {

@@ -6,6 +6,7 @@ import dev.muster.client.LookupQuery;
 import dev.muster.client.LookupResult;
 import dev.muster.client.MusterException;
 import dev.muster.client.ServiceInstance;
+import dev.muster.client.internal.loop.Futures;
 import dev.muster.selector.MetadataSelector;
 import dev.muster.v1.ListServicesResponse;
 import dev.muster.v1.ServiceSummary;
@@ -42,10 +43,15 @@ final class SelectorFallback {
         return new MusterException(MusterException.Reason.INVALID, MusterException.Fate.NOT_APPLIED, detail);
     }
 
+    /** Whether a call may succeed without the selector: nodes of release 0.5.0 refuse conditions for version and zone. */
+    boolean mayHaveCaused(Throwable failure) {
+        return selector.usesFields() && Futures.hasReason(failure, MusterException.Reason.INVALID);
+    }
+
     /** Selects from a result that has all instances of a service. A node says how many are held, but not which ones. */
     LookupResult select(LookupResult all, boolean withNotServing) {
         List<ServiceInstance> selected = all.instances().stream()
-                .filter(instance -> selector.matches(instance.metadata()))
+                .filter(instance -> selector.matches(instance.metadata(), instance.version(), instance.zone()))
                 .toList();
         List<ServiceInstance> shown = selected.stream()
                 .filter(instance -> withNotServing || instance.status() == InstanceStatus.UP)

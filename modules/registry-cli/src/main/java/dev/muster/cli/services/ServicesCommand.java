@@ -17,6 +17,7 @@ import dev.muster.cli.output.WriteView;
 import dev.muster.client.Change;
 import dev.muster.client.Consistency;
 import dev.muster.client.InstanceKey;
+import dev.muster.client.InstanceSelector;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.LookupResult;
 import dev.muster.client.MusterClient;
@@ -48,7 +49,7 @@ public final class ServicesCommand {
                     + "node that answers. Default: linearizable";
     private static final String SELECTOR_HELP =
             "Only instances whose metadata meets all conditions: KEY=VALUE, KEY!=VALUE, "
-                    + "KEY (present) or !KEY (missing), separated by commas.";
+                    + "KEY (present) or !KEY (missing), separated by commas. Version and zone: version==VALUE, zone!==VALUE.";
     private static final String NONE_SELECTED = "no instance matches the selector";
     private static final String AT_HELP = "Shows the state at this revision, this duration ago, or at a time such as "
             + "2026-11-22T03:00:00Z. The retained events limit how far back.";
@@ -114,6 +115,7 @@ public final class ServicesCommand {
                     List<ServiceSummary> services = client.services(at == null ? query : query.at(at.toMoment()))
                             .toList();
                     Output output = context.output();
+                    warnAbout(selector);
                     output.list(ServiceListView.COLUMNS, services, () -> ServiceListView.document(services));
                     if (services.isEmpty()) {
                         output.talk(selector.isEmpty() ? "there are no services" : NONE_SELECTED);
@@ -320,6 +322,7 @@ public final class ServicesCommand {
                                             + " --all' which ones are"));
         }
         Output output = context.output();
+        warnAbout(query.selector());
         output.list(
                 InstanceView.COLUMNS,
                 result.instances(),
@@ -335,6 +338,13 @@ public final class ServicesCommand {
             }
         }
         return ExitCode.OK;
+    }
+
+    /** The client has accepted the selector before. */
+    private void warnAbout(String selector) {
+        InstanceSelector.parse(selector)
+                .warning()
+                .ifPresent(warning -> context.output().talk("warning: " + warning));
     }
 
     private static void explain(Output output, String service, LookupResult result) {
