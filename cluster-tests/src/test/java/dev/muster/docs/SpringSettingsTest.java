@@ -45,6 +45,7 @@ final class SpringSettingsTest {
             "eureka.server.",
             // Describe the applications of a test.
             "muster.discovery.metadata.",
+            "muster.routing.selectors.",
             "spring.cloud.discovery.client.simple.",
             "spring.cloud.gateway.server.webflux.routes",
             "spring.cloud.loadbalancer.clients.");

@@ -7,6 +7,7 @@ import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.ServiceView;
 import dev.muster.client.Subscription;
+import io.grpc.Attributes;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.Status;
@@ -60,6 +61,7 @@ final class MusterNameResolver extends NameResolver {
     private @Nullable Subscription subscription;
     private @Nullable ServiceSnapshot newest;
     private boolean awaitingList;
+    private boolean channelHasAddresses;
     private SynchronizationContext.@Nullable ScheduledHandle collection;
     private SynchronizationContext.@Nullable ScheduledHandle retry;
 
@@ -163,8 +165,9 @@ final class MusterNameResolver extends NameResolver {
         }
     }
 
-    private void listChanged(ServiceSnapshot list) {
+    private void listChanged(ServiceSnapshot whole) {
         if (listener != null) {
+            ServiceSnapshot list = target.selector().select(whole);
             newest = list;
             hosts.replace(
                     target.destinations(list).map(Target.Destination::host).collect(Collectors.toSet()));
@@ -203,16 +206,26 @@ final class MusterNameResolver extends NameResolver {
 
     // ---- the channel
 
-    /** If no new address is known yet, the channel keeps the previous ones: their instances may still finish their work. */
+    /**
+     * If no new address is known yet, the channel keeps the previous ones: their instances may still finish their work. With a selector
+     * it does not, because an instance at such an address may be one that must get no call.
+     */
     private void publish(ServiceSnapshot list) {
         List<EquivalentAddressGroup> addresses = target.destinations(list)
                 .filter(each -> !hosts.addressesOf(each.host()).isEmpty())
                 .map(each -> target.group(each, hosts.addressesOf(each.host())))
                 .toList();
         if (!addresses.isEmpty()) {
-            publishAddresses(addresses);
-        } else if (!hosts.isBusy()) {
-            publishError(problem(list), null);
+            publishAddresses(addresses, Attributes.EMPTY);
+            return;
+        }
+        if (channelHasAddresses && !target.selector().selectsAll()) {
+            publishAddresses(List.of(), WeightedBalancer.WITHDRAWAL);
+        }
+        if (!hosts.isBusy()) {
+            publishError(
+                    problem(list) + (target.selector().selectsAll() ? "" : " (selector: " + target.selector() + ")"),
+                    null);
         }
     }
 
@@ -239,10 +252,12 @@ final class MusterNameResolver extends NameResolver {
     }
 
     @SuppressWarnings("deprecation") // gRPC 1.60 does not have the successor of setAddresses.
-    private void publishAddresses(List<EquivalentAddressGroup> addresses) {
+    private void publishAddresses(List<EquivalentAddressGroup> addresses, Attributes attributes) {
+        channelHasAddresses = !addresses.isEmpty();
         if (listener != null) {
             listener.onResult(ResolutionResult.newBuilder()
                     .setAddresses(addresses)
+                    .setAttributes(attributes)
                     .setServiceConfig(serviceConfig)
                     .build());
         }

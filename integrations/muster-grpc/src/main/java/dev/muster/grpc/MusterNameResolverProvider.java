@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.grpc;
 
+import dev.muster.client.InstanceSelector;
 import dev.muster.client.MusterClient;
 import dev.muster.config.SecretFile;
 import dev.muster.config.TokenFile;
@@ -12,6 +13,7 @@ import java.net.URI;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
 import java.util.regex.Pattern;
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * ManagedChannelBuilder.forTarget("muster:///team-a/orders")           // in another namespace
  * ManagedChannelBuilder.forTarget("muster:///orders?endpoint=admin")   // another endpoint than the first one for gRPC
  * ManagedChannelBuilder.forTarget("muster:///orders?zone=eu-1")        // instances of this zone, if any of them serves
+ * ManagedChannelBuilder.forTarget("muster:///orders?selector=!canary") // only instances that match
  * ManagedChannelBuilder.forTarget("muster:///orders?authority=host")   // certificates contain the hosts of the instances
  * }</pre>
  *
@@ -78,6 +81,7 @@ public final class MusterNameResolverProvider extends NameResolverProvider {
     private final Supplier<MusterClient> client;
     private final int priority;
     private final HostNames.Lookup lookup;
+    private final Function<String, InstanceSelector> selectors;
     private final ParkedViews parked = new ParkedViews();
 
     /** Creates a provider with a client of its own, which connects when the first channel needs it. */
@@ -117,10 +121,26 @@ public final class MusterNameResolverProvider extends NameResolverProvider {
 
     private MusterNameResolverProvider(
             String scheme, Supplier<MusterClient> client, int priority, HostNames.Lookup lookup) {
+        this(scheme, client, priority, lookup, service -> InstanceSelector.ALL);
+    }
+
+    private MusterNameResolverProvider(
+            String scheme,
+            Supplier<MusterClient> client,
+            int priority,
+            HostNames.Lookup lookup,
+            Function<String, InstanceSelector> selectors) {
         this.scheme = scheme;
         this.client = client;
         this.priority = priority;
         this.lookup = lookup;
+        this.selectors = selectors;
+    }
+
+    /** Returns a copy for which a target without {@code selector=} has the selector that this function returns for its service. */
+    public MusterNameResolverProvider withSelectors(Function<String, InstanceSelector> byService) {
+        return new MusterNameResolverProvider(
+                scheme, client, priority, lookup, Objects.requireNonNull(byService, "byService"));
     }
 
     @Override
@@ -141,7 +161,7 @@ public final class MusterNameResolverProvider extends NameResolverProvider {
     /**
      * Creates the resolver for a target; null for other schemes.
      *
-     * @throws IllegalArgumentException if the target does not name a service
+     * @throws IllegalArgumentException if the target does not name a service, or has an invalid selector
      * @throws IllegalStateException if gRPC is older than 1.60
      */
     @Override
@@ -150,7 +170,7 @@ public final class MusterNameResolverProvider extends NameResolverProvider {
             return null;
         }
         GrpcVersion.check();
-        return new MusterNameResolver(client, parked, lookup, Target.parse(target), args);
+        return new MusterNameResolver(client, parked, lookup, Target.parse(target, selectors), args);
     }
 
     /** The client of all channels for which the program has not registered one. It exists as long as the process. */

@@ -2,6 +2,7 @@
 package dev.muster.grpc;
 
 import dev.muster.client.Endpoint;
+import dev.muster.client.InstanceSelector;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceSnapshot;
 import io.grpc.Attributes;
@@ -10,8 +11,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.URI;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -22,8 +27,15 @@ import java.util.stream.Stream;
  * @param endpoint the name of the endpoint to use; empty for the first one with the protocol {@code grpc}
  * @param zone the preferred zone; empty for none
  * @param hostAuthority whether each instance has its own host and port as authority, in place of the name of the service
+ * @param selector the instances that may get calls
  */
-record Target(String namespace, String service, String endpoint, String zone, boolean hostAuthority) {
+record Target(
+        String namespace,
+        String service,
+        String endpoint,
+        String zone,
+        boolean hostAuthority,
+        InstanceSelector selector) {
     private static final String PROTOCOL = "grpc";
 
     /** The endpoint of an instance that gets calls, and the weight of that instance. */
@@ -33,7 +45,8 @@ record Target(String namespace, String service, String endpoint, String zone, bo
         }
     }
 
-    static Target parse(URI uri) {
+    /** {@code selectors} returns the selector of a service, for a target that names none. */
+    static Target parse(URI uri, Function<String, InstanceSelector> selectors) {
         String[] names = uri.getPath() == null ? new String[0] : uri.getPath().split("/", -1);
         boolean valid = uri.getAuthority() == null
                 && (names.length == 2 || names.length == 3)
@@ -44,25 +57,33 @@ record Target(String namespace, String service, String endpoint, String zone, bo
         String endpoint = "";
         String zone = "";
         boolean hostAuthority = false;
-        for (String option :
-                uri.getQuery() == null ? new String[0] : uri.getQuery().split("&", -1)) {
+        List<String> conditions = new ArrayList<>();
+        for (String encoded :
+                uri.getRawQuery() == null ? new String[0] : uri.getRawQuery().split("&", -1)) {
+            // A plus sign is no space here; versions contain it.
+            String option = URLDecoder.decode(encoded.replace("+", "%2B"), StandardCharsets.UTF_8);
             String[] sides = option.split("=", 2);
             if (sides.length == 2 && sides[0].equals("endpoint")) {
                 endpoint = sides[1];
             } else if (sides.length == 2 && sides[0].equals("zone")) {
                 zone = sides[1];
+            } else if (sides.length == 2 && sides[0].equals("selector")) {
+                conditions.add(sides[1]);
             } else if (option.equals("authority=host")) {
                 hostAuthority = true;
             } else {
                 throw invalid(uri);
             }
         }
-        return new Target(names.length == 3 ? names[1] : "", names[names.length - 1], endpoint, zone, hostAuthority);
+        String service = names[names.length - 1];
+        InstanceSelector selector =
+                conditions.isEmpty() ? selectors.apply(service) : InstanceSelector.parse(String.join(",", conditions));
+        return new Target(names.length == 3 ? names[1] : "", service, endpoint, zone, hostAuthority, selector);
     }
 
     private static IllegalArgumentException invalid(URI uri) {
         return new IllegalArgumentException(uri + " (expected: muster:///SERVICE or muster:///NAMESPACE/SERVICE,"
-                + " with ?endpoint=NAME&zone=NAME&authority=host if needed)");
+                + " with ?endpoint=NAME&zone=NAME&selector=CONDITIONS&authority=host if needed)");
     }
 
     /** Returns the serving instances with a weight: of the preferred zone, or of all if none of them is there. */

@@ -29,6 +29,12 @@ final class WeightedBalancer extends LoadBalancer {
     /** The positive weight of an instance. Addresses of other name resolvers have none, and get equal shares. */
     static final Attributes.Key<Integer> WEIGHT = Attributes.Key.create("dev.muster.weight");
 
+    private static final Attributes.Key<Boolean> WITHDRAWN = Attributes.Key.create("dev.muster.withdrawn");
+
+    /** The attributes of an empty list after which the previous instances get no new calls. Calls wait for the next list or error. */
+    static final Attributes WITHDRAWAL =
+            Attributes.newBuilder().set(WITHDRAWN, true).build();
+
     private static final String INSTANCE_POLICY = "round_robin";
     private static final Provider PROVIDER = new Provider();
 
@@ -48,6 +54,11 @@ final class WeightedBalancer extends LoadBalancer {
 
     @Override
     public Status acceptResolvedAddresses(ResolvedAddresses list) {
+        if (list.getAttributes().get(WITHDRAWN) != null) {
+            shutdown();
+            channel.updateBalancingState(ConnectivityState.CONNECTING, Always.WAIT);
+            return Status.OK;
+        }
         if (list.getAddresses().isEmpty()) {
             Status problem = Status.UNAVAILABLE.withDescription("the name resolver has found no address");
             handleNameResolutionError(problem);

@@ -80,6 +80,36 @@ final class MusterNameResolverTest {
     }
 
     @Test
+    void aCanaryGetsNoCallEvenIfNoOtherInstanceIsLeft() {
+        register("a", "eu-1");
+        register("b", "eu-2");
+        setMetadata("b", Map.of("canary", "true"));
+        HealthGrpc.HealthBlockingStub orders = connect("muster:///orders?selector=!canary&zone=eu-2");
+        assertThat(answering(orders)).containsExactly("a");
+
+        setMetadata("a", Map.of("canary", "true"));
+        await().untilAsserted(() -> assertThatThrownBy(() -> answering(orders))
+                .hasMessageContainingAll("UNAVAILABLE", "selector: !canary"));
+
+        setMetadata("b", Map.of());
+        await().ignoreExceptions().until(() -> answering(orders).equals(Set.of("b")));
+    }
+
+    @Test
+    void eachSelectorOfATargetIsDecodedAndApplied() {
+        register("a", "eu-1");
+        register("b", "eu-2");
+        register("c", "eu-2");
+        setMetadata("a", Map.of("team", "r&d+x y"));
+        setMetadata("b", Map.of("team", "r&d+x y"));
+
+        assertThat(answering(connect("muster:///orders?selector=team=r%26d+x%5C%20y&selector=zone==eu-2")))
+                .containsExactly("b");
+        assertThatThrownBy(() -> connect("muster:///orders?selector=team==x"))
+                .hasMessageContaining("not '=' at position 6");
+    }
+
+    @Test
     void callsFollowTheWeights() {
         register("a", "");
         register("b", "");
@@ -183,6 +213,12 @@ final class MusterNameResolverTest {
         muster.client()
                 .writeDirect(Change.update(
                         InstanceKey.of("orders", id), InstanceUpdate.none().weight(weight)));
+    }
+
+    private static void setMetadata(String id, Map<String, String> metadata) {
+        muster.client()
+                .writeDirect(Change.update(
+                        InstanceKey.of("orders", id), InstanceUpdate.none().metadata(metadata)));
     }
 
     /** Starts a server and registers it. */

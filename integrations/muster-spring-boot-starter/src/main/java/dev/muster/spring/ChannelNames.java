@@ -10,9 +10,12 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.Environment;
 
 /**
- * Lets gRPC channels to {@code muster:///SERVICE} use the client of the application. Works before the first bean exists,
+ * Lets gRPC channels to {@code muster:///SERVICE} use the client and the selectors of the application. Works before the first bean exists,
  * because other beans may create channels. If several applications run in one process, as in tests, a channel uses the client
  * of the application that started last before it was created. Confined to the thread that starts or closes the application.
  */
@@ -24,7 +27,10 @@ final class ChannelNames implements BeanFactoryPostProcessor, DisposableBean {
 
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
-        MusterNameResolverProvider created = new MusterNameResolverProvider(() -> beans.getBean(MusterClient.class));
+        MusterRoutingProperties routing = MusterRoutingProperties.from(
+                Binder.get(beans.getBean(ConfigurableApplicationContext.ENVIRONMENT_BEAN_NAME, Environment.class)));
+        MusterNameResolverProvider created = new MusterNameResolverProvider(() -> beans.getBean(MusterClient.class))
+                .withSelectors(routing::selectorOf);
         provider = created;
         NameResolverRegistry channels = NameResolverRegistry.getDefaultRegistry();
         synchronized (OPEN) {

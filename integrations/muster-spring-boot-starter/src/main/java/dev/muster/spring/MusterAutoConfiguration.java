@@ -23,7 +23,7 @@ import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
 
 /** Creates the client and registers the application. Does not need Spring Cloud. */
 @AutoConfiguration
-@EnableConfigurationProperties({MusterProperties.class, MusterIdProperties.class})
+@EnableConfigurationProperties({MusterProperties.class, MusterIdProperties.class, MusterRoutingProperties.class})
 @ConditionalOnProperty(name = "muster.enabled", matchIfMissing = true)
 public class MusterAutoConfiguration {
     private static final Duration RETRY_PAUSE = Duration.ofMinutes(1);

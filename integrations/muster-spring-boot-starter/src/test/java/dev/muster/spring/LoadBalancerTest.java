@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.client.Change;
+import dev.muster.client.InstanceKey;
+import dev.muster.client.InstanceUpdate;
 import dev.muster.client.ServiceInstance;
 import dev.muster.junit.MusterExtension;
 import dev.muster.spring.cloud.LoadBalancerConfiguration;
@@ -102,6 +105,33 @@ final class LoadBalancerTest {
         assertThat(calls(run("--muster.zone=b"), 4)).containsOnlyKeys("o2");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"reactive", "blocking"})
+    void aCanaryGetsNoCallEvenIfAnotherRegistryListsIt(String disabled) {
+        register(ServiceInstance.of("orders", "o1").version("2"), 1);
+        register(ServiceInstance.of("orders", "o2").version("2").metadata("canary", "true"), 2);
+        String other = "--spring.cloud.discovery.client.simple.instances.";
+        ConfigurableApplicationContext application = run(
+                "--spring.cloud.discovery." + disabled + ".enabled=false",
+                "--muster.routing.selector=zone==b",
+                "--muster.routing.selectors.Orders=!canary,version!==1",
+                other + "orders[0].uri=http://127.0.0.1:2",
+                other + "legacy[0].uri=http://127.0.0.1:3",
+                other + "legacy[1].uri=http://127.0.0.1:4",
+                other + "legacy[1].metadata.zone=b");
+        LoadBalancerClient balancer = application.getBean(LoadBalancerClient.class);
+        assertThat(calls(application, 4)).containsOnlyKeys("o1");
+        assertThat(Stream.generate(() -> balancer.choose("legacy").getPort()).limit(4))
+                .containsOnly(4);
+
+        setMetadata("o1", Map.of("canary", "true"));
+        await().until(() -> balancer.choose("orders") == null);
+
+        setMetadata("o2", Map.of());
+        await().until(() -> balancer.choose("orders") != null);
+        assertThat(calls(application, 4)).containsOnlyKeys("o2");
+    }
+
     @Test
     void weightsApplyIfTheApplicationSelectsThem() {
         register(ServiceInstance.of("orders", "o1").weight(100), 1);
@@ -169,6 +199,12 @@ final class LoadBalancerTest {
 
     private static void register(ServiceInstance instance, int port) {
         muster.client().register(instance.endpoint("http", "127.0.0.1", port));
+    }
+
+    private static void setMetadata(String id, Map<String, String> metadata) {
+        muster.client()
+                .writeDirect(Change.update(
+                        InstanceKey.of("orders", id), InstanceUpdate.none().metadata(metadata)));
     }
 
     /** Returns how often each instance is selected. */

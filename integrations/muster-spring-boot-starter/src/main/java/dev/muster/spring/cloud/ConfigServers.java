@@ -4,6 +4,7 @@ package dev.muster.spring.cloud;
 import dev.muster.client.MusterClient;
 import dev.muster.spring.ConfiguredClient;
 import dev.muster.spring.MusterProperties;
+import dev.muster.spring.MusterRoutingProperties;
 import java.util.List;
 import org.apache.commons.logging.Log;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +72,7 @@ final class ConfigServers implements ConfigServerInstanceProvider.Function {
         }
         try (MusterClient client = ConfiguredClient.connect(properties, "search for " + service)) {
             return client.lookup(service).instances().stream()
+                    .filter(MusterRoutingProperties.from(binder).selectorOf(service)::matches)
                     .map(SpringInstance::of)
                     .toList();
         }

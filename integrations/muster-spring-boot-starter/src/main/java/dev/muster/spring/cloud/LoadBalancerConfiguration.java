@@ -30,15 +30,16 @@ public class LoadBalancerConfiguration {
     /** The source of the lists, if the reactive interface is switched on. */
     @Bean
     @ConditionalOnBean(ReactiveDiscoveryClient.class)
-    ReactiveDiscoveryClient musterReactiveInstances(ApplicationContext context, RefusedConnections refused) {
-        return new ReachableInstances.Reactive(parent(context).getBean(ReactiveDiscoveryClient.class), refused);
+    ReactiveDiscoveryClient musterReactiveInstances(
+            ApplicationContext context, ServiceLists lists, RefusedConnections refused) {
+        return new ReachableInstances.Reactive(parent(context).getBean(ReactiveDiscoveryClient.class), lists, refused);
     }
 
     /** The source of the lists otherwise. */
     @Bean
     @ConditionalOnBean(DiscoveryClient.class)
-    DiscoveryClient musterInstances(ApplicationContext context, RefusedConnections refused) {
-        return new ReachableInstances.Blocking(parent(context).getBean(DiscoveryClient.class), refused);
+    DiscoveryClient musterInstances(ApplicationContext context, ServiceLists lists, RefusedConnections refused) {
+        return new ReachableInstances.Blocking(parent(context).getBean(DiscoveryClient.class), lists, refused);
     }
 
     /** The cache of the application, for the lists of other registries. It can be switched off. */

@@ -5,6 +5,7 @@ import dev.muster.client.MusterClient;
 import dev.muster.spring.ApplicationRegistration;
 import dev.muster.spring.MusterAutoConfiguration;
 import dev.muster.spring.MusterProperties;
+import dev.muster.spring.MusterRoutingProperties;
 import dev.muster.spring.OwnInstance;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -12,6 +13,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.cloud.client.ConditionalOnBlockingDiscoveryEnabled;
 import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
@@ -32,6 +34,7 @@ import reactor.core.publisher.Flux;
 @ConditionalOnClass(DiscoveryClient.class)
 @ConditionalOnBean(MusterClient.class)
 @ConditionalOnDiscoveryEnabled
+@EnableConfigurationProperties(MusterRoutingProperties.class)
 public class MusterCloudAutoConfiguration {
     /** Follows the work of a gateway, if the application is one. */
     @Bean
@@ -47,8 +50,8 @@ public class MusterCloudAutoConfiguration {
 
     /** Keeps the lists of the services that the application calls. */
     @Bean(destroyMethod = "close")
-    ServiceLists musterServiceLists(MusterClient client, Heartbeats heartbeats) {
-        return new ServiceLists(client, ServiceLists.MAX_LISTS, heartbeats::changed);
+    ServiceLists musterServiceLists(MusterClient client, MusterRoutingProperties routing, Heartbeats heartbeats) {
+        return new ServiceLists(client, routing::selectorOf, ServiceLists.MAX_LISTS, heartbeats::changed);
     }
 
     /** Knows the names of all services. */

@@ -6,13 +6,15 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
-/** The discovery clients of the application for its load balancer: without instances that refused a connection. */
+/** The discovery clients of the application for its load balancer: selected instances that have not refused a connection. */
 final class ReachableInstances {
     private ReachableInstances() {}
 
     /** Thread-safe. */
-    record Blocking(DiscoveryClient all, RefusedConnections refused) implements DiscoveryClient {
+    record Blocking(DiscoveryClient all, ServiceLists lists, RefusedConnections refused) implements DiscoveryClient {
         @Override
         public String description() {
             return all.description();
@@ -20,7 +22,7 @@ final class ReachableInstances {
 
         @Override
         public List<ServiceInstance> getInstances(String serviceId) {
-            return refused.removeFrom(all.getInstances(serviceId));
+            return refused.removeFrom(lists.select(serviceId, all.getInstances(serviceId)));
         }
 
         @Override
@@ -30,7 +32,8 @@ final class ReachableInstances {
     }
 
     /** Thread-safe. */
-    record Reactive(ReactiveDiscoveryClient all, RefusedConnections refused) implements ReactiveDiscoveryClient {
+    record Reactive(ReactiveDiscoveryClient all, ServiceLists lists, RefusedConnections refused)
+            implements ReactiveDiscoveryClient {
         @Override
         public String description() {
             return all.description();
@@ -38,7 +41,15 @@ final class ReachableInstances {
 
         @Override
         public Flux<ServiceInstance> getInstances(String serviceId) {
-            return all.getInstances(serviceId).collectList().flatMapIterable(refused::removeFrom);
+            return all.getInstances(serviceId)
+                    .collectList()
+                    .flatMap(found -> select(serviceId, found))
+                    .flatMapIterable(refused::removeFrom);
+        }
+
+        private Mono<List<ServiceInstance>> select(String service, List<ServiceInstance> found) {
+            Mono<List<ServiceInstance>> selected = Mono.fromSupplier(() -> lists.select(service, found));
+            return lists.selectsAtOnce(service) ? selected : selected.subscribeOn(Schedulers.boundedElastic());
         }
 
         @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.spring.cloud;
 
+import dev.muster.client.InstanceSelector;
 import dev.muster.client.MusterClient;
 import dev.muster.client.Position;
 import dev.muster.client.ServiceSnapshot;
@@ -9,9 +10,11 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 
@@ -28,6 +31,7 @@ public final class ServiceLists implements AutoCloseable {
     private static final long PATIENCE_SECONDS = 1;
 
     private final MusterClient client;
+    private final Function<String, InstanceSelector> selectors;
     private final int maxLists;
     private final Runnable onChange;
     private final Map<String, ServiceList> lists = new LinkedHashMap<>(16, 0.75F, true);
@@ -35,14 +39,15 @@ public final class ServiceLists implements AutoCloseable {
     private volatile boolean missesChanges;
 
     /** Beyond {@code maxLists}, the list that was not used for the longest time is closed. */
-    ServiceLists(MusterClient client, int maxLists, Runnable onChange) {
+    ServiceLists(MusterClient client, Function<String, InstanceSelector> selectors, int maxLists, Runnable onChange) {
         this.client = client;
+        this.selectors = selectors;
         this.maxLists = maxLists;
         this.onChange = onChange;
     }
 
     /**
-     * Returns the serving instances. Blocks until the first list of this service has arrived.
+     * Returns the serving instances that the selector matches. Blocks until the first list of this service has arrived.
      *
      * @throws dev.muster.client.MusterException if no list arrives in time
      */
@@ -56,9 +61,41 @@ public final class ServiceLists implements AutoCloseable {
         return list.convert(list.view.snapshot());
     }
 
-    /** Returns whether a list with serving instances has arrived. Does not block. */
+    /** Returns whether a list with serving instances has arrived, selected or not. Does not block. */
     boolean isListed(String service) {
-        return list(service).serving().filter(serving -> !serving.isEmpty()).isPresent();
+        return list(service)
+                .whole
+                .current()
+                .filter(list -> !list.serving().isEmpty())
+                .isPresent();
+    }
+
+    /**
+     * Applies the selector to what all registries together have found. Spring Cloud asks the others if the selector matches nothing here,
+     * and they may list the very instances that it has excluded. Their instances have version and zone in the metadata.
+     * Waits for the first list like {@link #soon}, because the reactive client of Spring Cloud takes the fastest answer.
+     */
+    List<ServiceInstance> select(String service, List<ServiceInstance> found) {
+        InstanceSelector selector = selectors.apply(service);
+        if (selector.selectsAll()) {
+            return found;
+        }
+        list(service).patience.join();
+        if (isListed(service)) {
+            return current(service).orElse(List.of());
+        }
+        return found.stream()
+                .filter(instance -> {
+                    Map<String, String> metadata = Objects.requireNonNullElse(instance.getMetadata(), Map.of());
+                    return selector.matches(
+                            metadata, metadata.getOrDefault("version", ""), metadata.getOrDefault("zone", ""));
+                })
+                .toList();
+    }
+
+    /** Returns whether a call of {@link #select} does not block. */
+    boolean selectsAtOnce(String service) {
+        return selectors.apply(service).selectsAll() || list(service).patience.isDone();
     }
 
     /** Returns whether a list was closed because there were too many. Its changes are not reported. */
@@ -85,7 +122,8 @@ public final class ServiceLists implements AutoCloseable {
 
     private ServiceList list(String service) {
         synchronized (lists) {
-            ServiceList list = lists.computeIfAbsent(service, name -> new ServiceList(client.view(name)));
+            ServiceList list =
+                    lists.computeIfAbsent(service, name -> new ServiceList(client.view(name), selectors.apply(name)));
             if (lists.size() > maxLists) {
                 missesChanges = true;
                 Iterator<ServiceList> oldestFirst = lists.values().iterator();
@@ -108,6 +146,7 @@ public final class ServiceLists implements AutoCloseable {
 
     /** One list, converted once for each change. */
     private final class ServiceList {
+        private final ServiceView whole;
         private final ServiceView view;
         /** Completes when the first list has arrived, was refused, or is late. */
         private final CompletableFuture<ServiceView> patience;
@@ -116,8 +155,9 @@ public final class ServiceLists implements AutoCloseable {
 
         private volatile @Nullable Converted converted;
 
-        ServiceList(ServiceView view) {
-            this.view = view;
+        ServiceList(ServiceView whole, InstanceSelector selector) {
+            this.whole = whole;
+            this.view = whole.select(selector);
             this.patience = view.ready()
                     .exceptionally(refusal -> view)
                     .completeOnTimeout(view, PATIENCE_SECONDS, TimeUnit.SECONDS);

@@ -4,6 +4,7 @@ package dev.muster.spring.cloud;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.client.InstanceSelector;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.MusterClient;
 import dev.muster.client.Registration;
@@ -29,7 +30,8 @@ final class ReportedChangesTest {
 
     private final AtomicInteger changes = new AtomicInteger();
     private final MusterClient client = MusterClient.connect(muster.endpoint());
-    private final ServiceLists lists = new ServiceLists(client, MAX_LISTS, changes::incrementAndGet);
+    private final ServiceLists lists =
+            new ServiceLists(client, service -> InstanceSelector.ALL, MAX_LISTS, changes::incrementAndGet);
     private final ServiceNames names =
             new ServiceNames(client, "default", PAUSE, lists::missesChanges, changes::incrementAndGet);
 
