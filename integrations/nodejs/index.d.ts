@@ -19,9 +19,9 @@ export class Client implements AsyncDisposable {
    */
   serve(server: Server | Cluster, instance?: InstanceInit, options?: ServeOptions & Abortable): Promise<void>;
   /** Follows a service. Keep the view for the life of the process. */
-  view(service: string): View;
+  view(service: string, options?: Selecting): View;
   /** Asks for the serving instances. The answer includes every write that was confirmed before. */
-  lookup(service: string, options?: Abortable): Promise<Instance[]>;
+  lookup(service: string, options?: Abortable | (Abortable & Selecting)): Promise<Instance[]>;
   /** Acquires a lock. Rejects with the code `CONFLICT` at the end of the wait. A call that rejects holds nothing. */
   lock(name: string, options?: LockOptions & Abortable): Promise<Lock>;
   /**
@@ -64,6 +64,11 @@ export interface ClientOptions {
 }
 
 export type Logger = Record<'debug' | 'info' | 'warn', (message: string) => void>;
+
+export interface Selecting {
+  /** Only instances that meet all conditions, such as `env=prod,!canary,zone==eu-1`. An invalid one is a TypeError. */
+  selector?: string;
+}
 
 export interface Abortable {
   /** Makes the call reject with the reason of the signal. It has no effect on what the call has returned. */

@@ -9,6 +9,7 @@ import { DEFAULT_LOGGER, harmless } from './logger.js';
 import { Node } from './node.js';
 import { Numbers } from './numbers.js';
 import { Registration } from './registration.js';
+import { Selector } from './selector.js';
 import { serve } from './serve.js';
 import { Task } from './task.js';
 import { Transport, path } from './transport.js';
@@ -77,18 +78,22 @@ export class Client {
   }
 
   /** @type {api.Client['view']} */
-  view(service) {
-    if (arguments.length > 1) throw new TypeError('view has no options (expected: a client for each namespace)');
-    const task = this.#newTask(`view of ${service}`);
-    return this.#own(task, new View(task, path`/v1/services/${service}?namespace=${this.#namespace}`));
+  view(service, options = {}) {
+    checkKeys('options', options, ['selector']);
+    const selector = new Selector(options.selector);
+    const task = this.#newTask(`view of ${service}${options.selector ? ` (selector: ${options.selector})` : ''}`);
+    if (selector.warning) this.#transport.logger.warn(`${task.name}: ${selector.warning}`);
+    return this.#own(task, new View(task, path`/v1/services/${service}?namespace=${this.#namespace}`, selector));
   }
 
   /** @type {api.Client['lookup']} */
   async lookup(service, options = {}) {
-    checkKeys('options', options, ['signal']);
+    checkKeys('options', options, ['selector', 'signal']);
+    const selector = new Selector('selector' in options ? options.selector : '');
     const target = path`/v1/services/${service}?namespace=${this.#namespace}`;
     const { body } = await this.#openTransport().call('GET', target, options);
-    return body.instances.map(readInstance);
+    /** @type {api.Instance[]} */ const serving = body.instances.map(readInstance);
+    return serving.filter((instance) => selector.matches(instance));
   }
 
   /** @type {api.Client['lock']} */

@@ -8,6 +8,7 @@ import { backoff, now, pause } from './time.js';
 
 /** @import { Abortable, Instance } from '../index.js' */
 /** @import { Node } from './node.js' */
+/** @import { Selector } from './selector.js' */
 /** @import { Task } from './task.js' */
 /** @import { Json } from './transport.js' */
 
@@ -19,6 +20,7 @@ export class View extends EventEmitter {
   /** @type {readonly Instance[] | undefined} */ #current;
   #task;
   #path;
+  #selector;
   #confirmedAt = -Infinity;
   #lastId = '';
   #failures = 0;
@@ -26,11 +28,13 @@ export class View extends EventEmitter {
   /**
    * @param {Task} task
    * @param {string} path
+   * @param {Selector} selector
    */
-  constructor(task, path) {
+  constructor(task, path, selector) {
     super();
     this.#task = task;
     this.#path = path;
+    this.#selector = selector;
     task.start(() => this.#run());
   }
 
@@ -160,7 +164,8 @@ export class View extends EventEmitter {
     const serving = new Map(instances ? [] : this.#current?.map((instance) => [instance.id, instance]));
     for (const id of removed) serving.delete(id);
     for (const instance of changed) {
-      if (instance.status === 'up') serving.set(instance.id, readInstance(instance));
+      const up = instance.status === 'up' && readInstance(instance);
+      if (up && this.#selector.matches(up)) serving.set(instance.id, up);
       else serving.delete(instance.id);
     }
     return Object.freeze([...serving.values()].sort((a, b) => (a.id < b.id ? -1 : 1)));

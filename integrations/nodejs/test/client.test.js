@@ -182,7 +182,7 @@ test('no option is ignored', async (t) => {
   await assert.rejects(client.lookup('orders', AbortSignal.abort()), /options: a signal/);
   await assert.rejects(client.nextNumber('invoice', 5), /options: 5/);
   await assert.rejects(client.view('orders').choose({ zone: 'eu' }), /options: zone/);
-  assert.throws(() => client.view('orders', { namespace: 'prod' }), /no options/);
+  assert.throws(() => client.view('orders', { namespace: 'prod' }), /options: namespace/);
   assert.throws(() => new Client({ endpoints: 'unused:7442', logger: { warn() {} } }), /logger/);
 });
 

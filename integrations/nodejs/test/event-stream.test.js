@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import http from 'node:http';
 import { after, before, test } from 'node:test';
 import { Node } from '../src/node.js';
+import { Selector } from '../src/selector.js';
 import { Task } from '../src/task.js';
 import { Transport } from '../src/transport.js';
 import { View } from '../src/view.js';
@@ -66,7 +67,7 @@ async function follow(body) {
         }
         response.end();
       });
-      view = new View(new Task(transport, 'view'), `/${scripts.length - 1}`);
+      view = new View(new Task(transport, 'view'), `/${scripts.length - 1}`, new Selector());
     });
   } finally {
     await view.close();

@@ -10,6 +10,7 @@ from http.client import HTTPConnection
 
 from muster._listener import Listener
 from muster._node import Node
+from muster._selector import Selector
 from muster._transport import Retry, Transport
 from muster._view import View
 
@@ -76,7 +77,7 @@ class EventStreamTest(unittest.TestCase):
     def follow(self, *bodies):
         """Let one view follow each stream until it wants another node. Return the view and its last reason."""
         node = ScriptedNode("http://node", None)
-        view = View(Transport([node], lambda: None, 1), "default", "orders", Listener(None))
+        view = View(Transport([node], lambda: None, 1), "default", "orders", Selector(""), Listener(None))
         for body in bodies:
             node.socket = Socket(body, self.random)
             with self.assertRaises(Retry) as end:

@@ -18,6 +18,7 @@ from ._lock import Lock
 from ._node import Node
 from ._numbers import Numbers
 from ._registration import Registration, State
+from ._selector import Selector
 from ._task import Task, wait_for_end
 from ._transport import Transport, path
 from ._view import View
@@ -132,9 +133,14 @@ class Client:
         }
         return self._own(Registration(self._transport, instance, ttl, drain, Listener(on_state)))
 
-    def view(self, service: str, *, on_change: Callable[[tuple[Instance, ...]], object] | None = None) -> View:
-        """Follow a service. Returns at once; ``with`` and ``async with`` wait for the first list."""
-        view = self._own(View(self._transport, self._namespace, service, Listener(on_change)))
+    def view(
+        self, service: str, *, selector: str = "", on_change: Callable[[tuple[Instance, ...]], object] | None = None
+    ) -> View:
+        """Follow a service. Returns at once; ``with`` and ``async with`` wait for the first list.
+
+        With a `selector`, such as ``!canary,zone==eu-1``, the view has only the instances that match it.
+        """
+        view = self._own(View(self._transport, self._namespace, service, Selector(selector), Listener(on_change)))
         view._start()
         return view
 
@@ -150,11 +156,12 @@ class Client:
         _check_time("wait", wait, 0, math.inf)
         return self._own(Lock(self._transport, name, ttl, wait, Listener(on_lost)))
 
-    def lookup(self, service: str) -> tuple[Instance, ...]:
-        """Ask for the serving instances. The answer includes every write that was confirmed before."""
+    def lookup(self, service: str, *, selector: str = "") -> tuple[Instance, ...]:
+        """Ask for the serving instances that match. The answer includes every write that was confirmed before."""
         self._check_open()
+        matches = Selector(selector).matches
         answer = self._transport.call("GET", path("services", service, namespace=self._namespace))
-        return tuple(map(read_instance, answer.body["instances"]))
+        return tuple(filter(matches, map(read_instance, answer.body["instances"])))
 
     def next_number(self, keyspace: str) -> int:
         """Take a number that nobody else gets: from the reserve if the keyspace has one, or else with one write."""

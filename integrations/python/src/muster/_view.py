@@ -16,8 +16,9 @@ from ._instance import Instance, read_instance
 from ._listener import Listener
 from ._node import Node
 from ._runtime import ForkedError
+from ._selector import Selector
 from ._task import Task
-from ._transport import Json, Retry, Transport, backoff, path
+from ._transport import Json, Retry, Transport, backoff, log, path
 
 MAX_SILENCE = 3.0  # A node confirms the list every 2 s.
 RESUME_TIME = 1.0  # How long the first use after a fork waits for a current list.
@@ -28,9 +29,17 @@ class View(Task):
     """A live copy of the serving instances of a service. It keeps its last list while no node answers."""
 
     def __init__(
-        self, transport: Transport, namespace: str, service: str, listener: Listener[tuple[Instance, ...]]
+        self,
+        transport: Transport,
+        namespace: str,
+        service: str,
+        selector: Selector,
+        listener: Listener[tuple[Instance, ...]],
     ) -> None:
-        super().__init__(transport, f"view of {service}")
+        super().__init__(transport, f"view of {service}" + (selector.text and f" (selector: {selector.text})"))
+        if warning := selector.warning():
+            log.warning("%s: %s", self._name, warning)
+        self._selector = selector
         self._path = path("services", service, namespace=namespace)
         self._listener = listener
         self._instances: tuple[Instance, ...] | None = None
@@ -162,8 +171,8 @@ class View(Task):
         for id in data.get("removed", ()):
             serving.pop(id, None)
         for changed in data.get("instances") or data.get("changed", ()):
-            if changed["status"] == "up":
-                serving[changed["id"]] = read_instance(changed)
+            if changed["status"] == "up" and self._selector.matches(instance := read_instance(changed)):
+                serving[changed["id"]] = instance
             else:
                 serving.pop(changed["id"], None)
         return tuple(serving[id] for id in sorted(serving))
