@@ -127,6 +127,9 @@ public final class Limits {
 
     public static final int MAX_KEYSPACES = 1_000;
 
+    /** Maximum number of namespaces with a quota of their own. */
+    public static final int MAX_NAMESPACE_QUOTAS = 1_000;
+
     /** Minimum width of a keyspace's numbers in bits, which fits a signed integer. Below feature level 6 it is 32. */
     public static final int MIN_KEY_BITS = 31;
 

@@ -9,8 +9,8 @@ import dev.muster.core.hash.Fingerprint;
  *
  * <p>Above the quota is a reserve of an eighth of it, see {@code QuotaGate}. Events and tombstones do not count as use, because a removal
  * would otherwise free nothing. They are forgotten earlier instead, as are the results of automatic keys and
- * settled ranges. So the whole state takes less than 1.3 times the quota, plus the stored results of writes that are always admitted. Only their
- * number is bounded.
+ * settled ranges. So the whole state takes less than 1.3 times the quota, plus the index of namespaces and stored
+ * results, of which only the number is bounded.
  *
  * @param bytes the quota; 0 for none
  * @param reserveFrom where the reserve begins: at the quota, or at the use of the moment at which a lower quota was set
@@ -34,6 +34,8 @@ public record Quota(long bytes, long reserveFrom, boolean byOperator) {
     private static final int HISTORY_DIVISOR = 16;
     private static final int AUTOMATIC_RESULTS_DIVISOR = 32;
     private static final int LEDGER_DIVISOR = 64;
+    private static final int CROWDED_DIVISOR = 16;
+    private static final int MODEST_GROWTH_DIVISOR = 64;
 
     /** Returns the quota that an operator sets while the state uses {@code usedBytes}. */
     public static Quota ofOperator(long bytes, long usedBytes) {
@@ -67,6 +69,16 @@ public record Quota(long bytes, long reserveFrom, boolean byOperator) {
         return reserveFrom + reserveBytes();
     }
 
+    /** Whether the use is in the last sixteenth of the quota, or above it. */
+    public boolean isCrowded(long usedBytes) {
+        return !isNone() && usedBytes > bytes - bytes / CROWDED_DIVISOR;
+    }
+
+    /** By how much a namespace of a crowded registry can grow, and still use the reserve. */
+    public long modestGrowthBytes() {
+        return bytes / MODEST_GROWTH_DIVISOR;
+    }
+
     /** How much the newest events may take. */
     public long eventBytes() {
         return isNone() ? Long.MAX_VALUE : bytes / HISTORY_DIVISOR;
@@ -95,5 +107,10 @@ public record Quota(long bytes, long reserveFrom, boolean byOperator) {
     public static String text(long bytes) {
         long tenths = (bytes * 10) >> 20;
         return tenths / 10 + (tenths % 10 == 0 ? "" : "." + tenths % 10) + " MiB";
+    }
+
+    /** Like {@link #text}, but in KiB below 1 MiB. */
+    public static String fineText(long bytes) {
+        return bytes < 1 << 20 ? (bytes >> 10) + " KiB" : text(bytes);
     }
 }

@@ -49,6 +49,7 @@ public final class RegistryState {
     private final LockHolds locks;
     private final Maintenances maintenance;
     private final Quota quota;
+    private final NamespaceShares shares;
     private final long chain;
     private final StateHash stateHash;
 
@@ -71,6 +72,7 @@ public final class RegistryState {
         this.locks = builder.locks;
         this.maintenance = builder.maintenance;
         this.quota = builder.quota;
+        this.shares = builder.shares;
         this.chain = builder.chain;
         this.stateHash = builder.createsRevision ? StateHash.of(this) : builder.stateHash;
     }
@@ -191,9 +193,12 @@ public final class RegistryState {
         return quota;
     }
 
+    public NamespaceShares shares() {
+        return shares;
+    }
+
     /**
-     * The heap that counts against the {@link Quota}: all but events, tombstones, the results of automatic keys, and
-     * the history of keyspaces. An estimate that is equal on all nodes.
+     * The heap that counts against the {@link Quota}: all but events, tombstones, {@link #storedResultBytes}, and the history of keyspaces. An estimate that is equal on all nodes.
      */
     public long usedBytes() {
         return usedBytes(
@@ -217,9 +222,19 @@ public final class RegistryState {
                 + keyspaces.usedBytes(featureLevel)
                 + pairs.heapBytes()
                 + access.heapBytes()
-                + results.heapBytes()
+                + countedBytes(featureLevel, results)
                 + locks.heapBytes()
                 + maintenance.heapBytes();
+    }
+
+    /** The results of idempotency keys must not be forgotten early, so nobody could free a quota that they have filled. */
+    private static long countedBytes(int featureLevel, KeyedResults results) {
+        return featureLevel < NamespaceShares.FEATURE_LEVEL ? results.heapBytes() : 0;
+    }
+
+    /** The heap that the results of writes with a key take outside of the quota. */
+    public long storedResultBytes() {
+        return automaticResults.heapBytes() + results.heapBytes() - countedBytes(featureLevel, results);
     }
 
     /** An upper bound for the heap of the whole state. */
@@ -228,7 +243,9 @@ public final class RegistryState {
                 + usedBytes()
                 + catalog.tombstoneBytes()
                 + events.heapBytes()
-                + automaticResults.heapBytes()
+                + storedResultBytes()
+                + catalog.namespaces().heapBytes()
+                + shares.heapBytes()
                 + keyspaces.historyBytes(featureLevel());
     }
 
@@ -256,7 +273,8 @@ public final class RegistryState {
         long withAccess = access.isEmpty() ? withPairs : Fingerprint.mix(withPairs, access.fingerprint());
         long withResults = results.size() == 0 ? withAccess : Fingerprint.mix(withAccess, results.fingerprint());
         long withLocks = locks.isEmpty() ? withResults : Fingerprint.mix(withResults, locks.fingerprint());
-        long withQuota = quota.isNone() ? withLocks : Fingerprint.mix(withLocks, quota.fingerprint());
+        long withShares = shares.isEmpty() ? withLocks : Fingerprint.mix(withLocks, shares.fingerprint());
+        long withQuota = quota.isNone() ? withShares : Fingerprint.mix(withShares, quota.fingerprint());
         long withMaintenance =
                 maintenance.isEmpty() ? withQuota : Fingerprint.mix(withQuota, maintenance.fingerprint());
         return automaticResults.isUnused()
@@ -317,6 +335,7 @@ public final class RegistryState {
         private LockHolds locks = LockHolds.empty();
         private Maintenances maintenance = Maintenances.empty();
         private Quota quota = Quota.NONE;
+        private NamespaceShares shares = NamespaceShares.NONE;
         private long chain;
         private StateHash stateHash = StateHash.of(0);
         private boolean createsRevision;
@@ -342,6 +361,7 @@ public final class RegistryState {
             this.locks = state.locks;
             this.maintenance = state.maintenance;
             this.quota = state.quota;
+            this.shares = state.shares;
             this.chain = state.chain;
             this.stateHash = state.stateHash;
         }
@@ -430,6 +450,11 @@ public final class RegistryState {
 
         public Builder quota(Quota quota) {
             this.quota = quota;
+            return this;
+        }
+
+        public Builder shares(NamespaceShares shares) {
+            this.shares = shares;
             return this;
         }
 

@@ -214,6 +214,17 @@ public final class Rejection extends RuntimeException {
                 .build());
     }
 
+    public static Rejection namespaceQuota(String namespace, Quota quota, long usedBytes) {
+        return new Rejection(Error.newBuilder()
+                .setReason(Reason.REASON_LIMIT)
+                .setQuota(NamespaceShares.QUOTA_NAME)
+                .setMessage("the namespace " + namespace + " has no room for this in its quota of "
+                        + Quota.fineText(quota.bytes()) + " (" + Quota.fineText(usedBytes)
+                        + " are used); nothing was executed; remove what is not needed ('muster services remove'), or"
+                        + " ask an operator for more ('muster quota set-namespace')")
+                .build());
+    }
+
     public static Rejection noRoomForResult() {
         return of(
                 Reason.REASON_UNAVAILABLE,

@@ -41,7 +41,6 @@ final class QuotaTest {
         assertThat(state.usedBytes()).isEqualTo(before.usedBytes()).isBetween(QUOTA - 1000, QUOTA);
         refuse("update large/i0 meta.k=" + LARGE + " meta.more=" + "y".repeat(900));
         refuse("batch update large/i0 status=DOWN ; register web/new");
-        refuse("keyspace invoice");
     }
 
     @Test
@@ -62,6 +61,7 @@ final class QuotaTest {
         accept("update large/i1 status=DOWN meta.k=" + LARGE + " meta.muster.result=" + "r".repeat(500));
         accept("register muster/backup/a meta.k=" + LARGE);
         accept("acquire jobs ann");
+        accept("keyspace invoice");
 
         assertThat(state.usedBytes()).isGreaterThan(QUOTA);
         refuse("register web/new");

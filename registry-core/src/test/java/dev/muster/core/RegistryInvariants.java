@@ -5,6 +5,7 @@ import dev.muster.core.access.AccessControl;
 import dev.muster.core.catalog.Catalog;
 import dev.muster.core.catalog.ExpiryBudget;
 import dev.muster.core.catalog.InstanceRecord;
+import dev.muster.core.catalog.NamespaceSizes;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.catalog.Tombstone;
 import dev.muster.core.event.EventRecord;
@@ -40,7 +41,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the invariants of a state by iterating over all of it: counts, sums, indexes and limits. */
@@ -57,6 +60,7 @@ public final class RegistryInvariants {
     public static void check(RegistryState state) {
         RegistryInvariants invariants = new RegistryInvariants(state);
         invariants.checkCatalog();
+        invariants.checkNamespaces();
         invariants.checkTombstones();
         invariants.checkLeases();
         invariants.checkSessions();
@@ -87,6 +91,19 @@ public final class RegistryInvariants {
         requireEqual(catalog.serviceCount(), services, "services");
         requireEqual(catalog.instanceCount(), instances, "instances");
         require(instances <= settings.getMaxInstances(), "instances are bounded", instances);
+    }
+
+    private void checkNamespaces() {
+        Map<String, Long> counted = new TreeMap<>();
+        for (ServiceEntry service : state.catalog().services()) {
+            if (service.size() > 0) {
+                counted.merge(service.namespace(), service.heapBytes(), Long::sum);
+            }
+        }
+        Map<String, Long> indexed = new TreeMap<>();
+        NamespaceSizes sizes = state.catalog().namespaces();
+        sizes.names().forEach(name -> indexed.put(name, sizes.of(name)));
+        require(indexed.equals(counted), "namespaces have the sizes of their services", indexed);
     }
 
     private void checkSuspects(ServiceEntry service) {

@@ -39,6 +39,16 @@ final class StateSizeTest {
     }
 
     @Test
+    void namespacesWithAnInstanceEach() throws IOException {
+        fill(i -> "register n" + i + "/web/a");
+    }
+
+    @Test
+    void quotasOfNamespaces() throws IOException {
+        fill(i -> "namespace-quota " + "n".repeat(100) + i + " 65536");
+    }
+
+    @Test
     void instancesThatWereLargeBefore() throws IOException {
         fill(i -> switch (i % 3) {
             case 0 -> "register s" + i / 3 + "/a meta.k=" + LARGE;

@@ -55,6 +55,7 @@ import dev.muster.v1.RetireKeyspaceRequest;
 import dev.muster.v1.ReturnKeysRequest;
 import dev.muster.v1.RevokeLeaseRequest;
 import dev.muster.v1.RevokeLockRequest;
+import dev.muster.v1.SetNamespaceQuotaRequest;
 import dev.muster.v1.StartMaintenanceRequest;
 import dev.muster.v1.Status;
 import dev.muster.v1.UpdateKeyspaceRequest;
@@ -81,7 +82,7 @@ import java.util.function.LongConsumer;
  *   level 1                              barrier                   sweep
  *   maintain host=h1 reason=patch for=2h     end-maintenance service=team/web id=a     advance
  *   update web/a remove=k,muster.check drain=true
- *   quota 1048576 source=OPERATOR        suspect 4            clear 4
+ *   quota 1048576 source=OPERATOR        suspect 4            clear 4      namespace-quota test 65536
  *   keyspace invoice width=32 start=1 max=9   next invoice 5   return invoice 4 5   resume-keys invoice 100
  *   keyspace invoice rate=9 burst=9 share=1 shares=2          next invoice 0 up-to=9 reserve=2
  *   advance-keys invoice 100   update-keys invoice max=9 rate=9 burst=9   retire-keys invoice   allow-new-keys
@@ -205,6 +206,10 @@ public final class TranscriptLanguage {
                 command.setSetQuota(SetQuota.newBuilder()
                         .setBytes(id(1))
                         .setSource(SetQuota.Source.valueOf("SOURCE_" + option("source", "UNSPECIFIED"))));
+            case "namespace-quota" ->
+                command.setSetNamespaceQuota(SetNamespaceQuotaRequest.newBuilder()
+                        .setNamespace(words.get(1))
+                        .setBytes(id(2)));
             case "acquire" -> command.setAcquireLock(acquire());
             case "keep" ->
                 command.setKeepLock(RenewLockRequest.newBuilder()

@@ -49,6 +49,7 @@ import dev.muster.v1.ListHostsRequest;
 import dev.muster.v1.ListInstancesRequest;
 import dev.muster.v1.ListKeyspacesRequest;
 import dev.muster.v1.ListLanesRequest;
+import dev.muster.v1.ListLeasesRequest;
 import dev.muster.v1.ListLocksRequest;
 import dev.muster.v1.ListLossesRequest;
 import dev.muster.v1.ListMaintenanceRequest;
@@ -70,6 +71,7 @@ import dev.muster.v1.ReturnKeysRequest;
 import dev.muster.v1.RevokeLeaseRequest;
 import dev.muster.v1.RevokeLockRequest;
 import dev.muster.v1.SaveBackupRequest;
+import dev.muster.v1.SetNamespaceQuotaRequest;
 import dev.muster.v1.SetQuotaRequest;
 import dev.muster.v1.StartMaintenanceRequest;
 import dev.muster.v1.StateHashRequest;
@@ -219,6 +221,8 @@ public final class RequestDefinitions {
             onLeader(RaiseFeatureLevelRequest.getDefaultInstance(), Permission.PERMISSION_OPERATE),
             onLeader(GetQuotaRequest.getDefaultInstance(), Permission.PERMISSION_OPERATE),
             onLeader(SetQuotaRequest.getDefaultInstance(), Permission.PERMISSION_OPERATE),
+            onLeader(SetNamespaceQuotaRequest.getDefaultInstance(), Permission.PERMISSION_OPERATE),
+            onLeader(ListLeasesRequest.getDefaultInstance(), Permission.PERMISSION_OPERATE),
             onLeader(AddMemberRequest.getDefaultInstance(), Permission.PERMISSION_OPERATE),
             onLeader(RemoveMemberRequest.getDefaultInstance(), Permission.PERMISSION_OPERATE),
             onAnyNode(IdentifyRequest.getDefaultInstance(), Permission.PERMISSION_NODE),

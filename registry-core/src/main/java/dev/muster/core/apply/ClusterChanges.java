@@ -11,6 +11,7 @@ import dev.muster.internal.v1.SetQuota;
 import dev.muster.internal.v1.TermStarted;
 import dev.muster.v1.EventType;
 import dev.muster.v1.Failover;
+import dev.muster.v1.SetNamespaceQuotaRequest;
 
 /** Executes the operations of nodes: start a term, create the cluster, raise the feature level, set the quota, report. Stateless. */
 final class ClusterChanges {
@@ -85,6 +86,25 @@ final class ClusterChanges {
                     EventType.EVENT_TYPE_QUOTA_CHANGED,
                     "the memory quota is " + Quota.text(after.bytes()) + " (" + origin + "); " + Quota.text(used)
                             + " are used");
+        }
+        return CommandResult.EMPTY;
+    }
+
+    static CommandResult setNamespaceQuota(Draft draft, SetNamespaceQuotaRequest request) {
+        draft.rules().namespaceQuota(request);
+        String namespace = request.getNamespace();
+        if (request.getBytes() != draft.shares.quotaOf(namespace).bytes()) {
+            long used = draft.catalog.namespaces().of(namespace);
+            Quota quota = request.getBytes() == 0 ? Quota.NONE : Quota.ofOperator(request.getBytes(), used);
+            draft.shares = draft.shares.withQuota(namespace, quota);
+            if (draft.shares.quotaCount() > Limits.MAX_NAMESPACE_QUOTAS) {
+                throw Rejection.limit("quotas of namespaces", Limits.MAX_NAMESPACE_QUOTAS, "remove one first");
+            }
+            draft.emit(
+                    EventType.EVENT_TYPE_QUOTA_CHANGED,
+                    "the namespace " + namespace + " has "
+                            + (quota.isNone() ? "no quota of its own" : "a quota of " + Quota.fineText(quota.bytes()))
+                            + "; " + Quota.fineText(used) + " are used");
         }
         return CommandResult.EMPTY;
     }

@@ -3,6 +3,7 @@ package dev.muster.core.apply;
 
 import dev.muster.core.EpochPosition;
 import dev.muster.core.Limits;
+import dev.muster.core.NamespaceShares;
 import dev.muster.core.Quota;
 import dev.muster.core.RegistryState;
 import dev.muster.core.access.AccessControl;
@@ -63,6 +64,7 @@ final class Draft {
     LockHolds locks;
     Maintenances maintenance;
     Quota quota;
+    NamespaceShares shares;
 
     private final RegistryState base;
     private final Command command;
@@ -97,6 +99,7 @@ final class Draft {
         this.locks = base.locks();
         this.maintenance = base.maintenance();
         this.quota = base.quota();
+        this.shares = base.shares();
         this.admittedSessions = base.sessions();
         this.next = base.toBuilder();
         this.settings = base.settings();
@@ -207,6 +210,7 @@ final class Draft {
         locks = base.locks();
         maintenance = base.maintenance();
         quota = base.quota();
+        shares = base.shares();
         changedWithoutEvent = false;
         next = base.toBuilder();
         settings = base.settings();
@@ -406,6 +410,7 @@ final class Draft {
                 .access(access)
                 .maintenance(maintenance)
                 .quota(quota)
+                .shares(shares.withBaseline(NamespaceGate.nextBaseline(this)))
                 .events(ring)
                 .build();
         return new Outcome(state, result, numbered);

@@ -28,8 +28,9 @@ final class QuotaGate {
     private static final int MAX_RESTART_GROWTH_BYTES = 128;
 
     /** Up to where an operation may fill the state, in ascending order. */
-    private enum Allowance {
+    enum Allowance {
         QUOTA,
+        QUARTER_RESERVE,
         HALF_RESERVE,
         RESERVE,
         /** The growth is a few bytes that no client can repeat without end. */
@@ -38,6 +39,7 @@ final class QuotaGate {
         long limit(Quota quota) {
             return switch (this) {
                 case QUOTA -> quota.bytes();
+                case QUARTER_RESERVE -> quota.reserveFrom() + quota.reserveBytes() / 4;
                 case HALF_RESERVE -> quota.reserveFrom() + quota.reserveBytes() / 2;
                 case RESERVE -> quota.reserveEnd();
                 case UNLIMITED -> Long.MAX_VALUE;
@@ -49,9 +51,13 @@ final class QuotaGate {
 
     /** Checks a draft after its operation. {@code usedBefore} is its use before the operation. */
     static void check(Draft draft, Quota quota, long usedBefore) {
+        NamespaceGate.checkOwnQuotas(draft);
         long used = draft.usedBytes();
         if (!quota.isNone() && used > quota.bytes() && used > usedBefore) {
             Allowance allowance = allowance(draft.base(), draft.command());
+            if (allowance == Allowance.QUOTA) {
+                allowance = NamespaceGate.allowanceForGrowth(draft, quota);
+            }
             if (used > allowance.limit(quota)) {
                 throw Rejection.quota(quota, usedBefore, allowance != Allowance.QUOTA);
             }
@@ -72,7 +78,7 @@ final class QuotaGate {
         }
     }
 
-    private static Allowance allowance(RegistryState state, Command command) {
+    static Allowance allowance(RegistryState state, Command command) {
         return switch (command.getOpCase()) {
             case REGISTER -> allowance(state, command.getRegister());
             case UPDATE -> allowance(state, command.getUpdate());
@@ -111,6 +117,7 @@ final class QuotaGate {
                     SUSPECT_SESSION,
                     CLEAR_SUSPICION,
                     SET_QUOTA,
+                    SET_NAMESPACE_QUOTA,
                     OP_NOT_SET -> Allowance.UNLIMITED;
         };
     }

@@ -155,6 +155,7 @@ public final class Registry {
             case TERM_STARTED -> ClusterChanges.startTerm(draft, command.getTermStarted());
             case RAISE_FEATURE_LEVEL -> ClusterChanges.raiseFeatureLevel(draft, command.getRaiseFeatureLevel());
             case SET_QUOTA -> ClusterChanges.setQuota(draft, command.getSetQuota());
+            case SET_NAMESPACE_QUOTA -> ClusterChanges.setNamespaceQuota(draft, command.getSetNamespaceQuota());
             case NODE_REPORT -> ClusterChanges.report(draft, command.getNodeReport());
             case BARRIER -> CommandResult.EMPTY;
             case OP_NOT_SET -> throw draft.rules().unsupported("the operation");

@@ -123,6 +123,7 @@ final class SessionGate {
                     SWEEP_LEASES,
                     RAISE_FEATURE_LEVEL,
                     SET_QUOTA,
+                    SET_NAMESPACE_QUOTA,
                     NODE_REPORT,
                     BARRIER -> false;
         };

@@ -17,8 +17,19 @@ import org.jspecify.annotations.Nullable;
  * and the wrapping sum of the fingerprints, so that neither requires an iteration. Immutable, thus thread-safe.
  */
 public final class Catalog {
-    private static final Catalog EMPTY =
-            new Catalog(OrderedMap.empty(), LeaseIndex.EMPTY, Suspects.NONE, OrderedMap.empty(), 0, 0, 0, 0, 0, 0, 0);
+    private static final Catalog EMPTY = new Catalog(
+            OrderedMap.empty(),
+            LeaseIndex.EMPTY,
+            Suspects.NONE,
+            OrderedMap.empty(),
+            0,
+            0,
+            0,
+            0,
+            0,
+            0,
+            0,
+            NamespaceSizes.EMPTY);
 
     private final OrderedMap<ServiceName, ServiceEntry> services;
     private final LeaseIndex byLease;
@@ -31,6 +42,7 @@ public final class Catalog {
     private final long tombstoneSum;
     private final long heapBytes;
     private final long tombstoneBytes;
+    private final NamespaceSizes namespaces;
 
     private Catalog(
             OrderedMap<ServiceName, ServiceEntry> services,
@@ -43,7 +55,8 @@ public final class Catalog {
             long instanceSum,
             long tombstoneSum,
             long heapBytes,
-            long tombstoneBytes) {
+            long tombstoneBytes,
+            NamespaceSizes namespaces) {
         this.services = services;
         this.byLease = byLease;
         this.suspects = suspects;
@@ -55,6 +68,7 @@ public final class Catalog {
         this.tombstoneSum = tombstoneSum;
         this.heapBytes = heapBytes;
         this.tombstoneBytes = tombstoneBytes;
+        this.namespaces = namespaces;
     }
 
     public static Catalog empty() {
@@ -66,9 +80,11 @@ public final class Catalog {
             List<ServiceEntry> services, LeaseIndex byLease, Suspects suspects, int instanceCount, long instanceSum) {
         long serviceSum = 0;
         long heapBytes = 0;
+        NamespaceSizes namespaces = NamespaceSizes.EMPTY;
         for (ServiceEntry service : services) {
             serviceSum += service.fingerprint();
             heapBytes += service.heapBytes();
+            namespaces = namespaces.plus(service.namespace(), service.heapBytes());
         }
         return new Catalog(
                 OrderedMap.<ServiceName, ServiceEntry>empty().ofSorted(services, ServiceEntry::name),
@@ -81,7 +97,8 @@ public final class Catalog {
                 instanceSum,
                 0,
                 heapBytes,
-                0);
+                0,
+                namespaces);
     }
 
     /** Returns the same instances without tombstones, budgets and revisions of removals. */
@@ -112,6 +129,11 @@ public final class Catalog {
     /** The heap that the instances and their services take. */
     public long heapBytes() {
         return heapBytes;
+    }
+
+    /** The parts of {@link #heapBytes}. They are derived, and in neither the fingerprint nor a snapshot. */
+    public NamespaceSizes namespaces() {
+        return namespaces;
     }
 
     /** The heap that the tombstones take, with the services that have nothing else. */
@@ -267,7 +289,8 @@ public final class Catalog {
                 instanceSum,
                 tombstoneSum,
                 heapBytes,
-                tombstoneBytes);
+                tombstoneBytes,
+                namespaces);
     }
 
     /**
@@ -354,6 +377,7 @@ public final class Catalog {
                 instanceSum,
                 tombstoneSum,
                 heapBytes + after.heapBytes() - before.heapBytes(),
-                tombstoneBytes + after.tombstoneBytes() - before.tombstoneBytes());
+                tombstoneBytes + after.tombstoneBytes() - before.tombstoneBytes(),
+                namespaces.plus(after.namespace(), after.heapBytes() - before.heapBytes()));
     }
 }

@@ -59,6 +59,11 @@ public final class Leases {
         return leases.values();
     }
 
+    /** The leases with a higher id, ordered. */
+    public Iterable<Lease> after(long id) {
+        return leases.valuesAbove(id);
+    }
+
     /** The held leases, ordered by id. */
     public Iterable<Lease> held() {
         return held.values();

@@ -43,6 +43,8 @@ enum SnapshotSection {
     MAINTENANCE(18),
     /** {@link dev.muster.internal.v1.AutomaticResultRecord}s, the oldest first. Requires feature level 6. */
     AUTOMATIC_RESULTS(19),
+    /** {@link dev.muster.internal.v1.NamespaceRecord}s: quotas, then baselines, each ordered by name. Requires feature level 6. */
+    NAMESPACES(20),
     /** Not records, but the length and checksum of everything before. */
     END(255);
 

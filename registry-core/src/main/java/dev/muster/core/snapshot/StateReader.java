@@ -3,6 +3,7 @@ package dev.muster.core.snapshot;
 
 import com.google.protobuf.ByteString;
 import dev.muster.core.Limits;
+import dev.muster.core.NamespaceShares;
 import dev.muster.core.Quota;
 import dev.muster.core.RegistryState;
 import dev.muster.core.access.AccessControl;
@@ -43,6 +44,7 @@ import dev.muster.internal.v1.LeaseRecord;
 import dev.muster.internal.v1.LockBudgetRecord;
 import dev.muster.internal.v1.LockRecord;
 import dev.muster.internal.v1.MaintenanceEntry;
+import dev.muster.internal.v1.NamespaceRecord;
 import dev.muster.internal.v1.OutcomeRecord;
 import dev.muster.internal.v1.PairRecord;
 import dev.muster.internal.v1.ServiceRecord;
@@ -79,6 +81,7 @@ final class StateReader implements FrameReader.Sink {
     private AutomaticResults automaticResults = AutomaticResults.empty();
     private LockHolds locks = LockHolds.empty();
     private Maintenances maintenance = Maintenances.empty();
+    private NamespaceShares shares = NamespaceShares.NONE;
 
     StateReader(RegistryState known) {
         this.known = new KnownState(known);
@@ -106,6 +109,7 @@ final class StateReader implements FrameReader.Sink {
             case LOCK_BUDGET -> add(LockBudgetRecord.parseFrom(record));
             case MAINTENANCE -> maintenance = maintenance.with(MaintenanceEntry.parseFrom(record));
             case AUTOMATIC_RESULTS -> add(AutomaticResultRecord.parseFrom(record));
+            case NAMESPACES -> add(NamespaceRecord.parseFrom(record));
             case END -> throw new IllegalStateException("the end has no records");
         }
     }
@@ -136,6 +140,7 @@ final class StateReader implements FrameReader.Sink {
                         stateRecord.getQuotaBytes(),
                         stateRecord.getQuotaReserveFrom(),
                         stateRecord.getQuotaByOperator()))
+                .shares(shares)
                 .chain(header.getChain())
                 .stateHash(header.getStateHash())
                 .build();
@@ -160,6 +165,13 @@ final class StateReader implements FrameReader.Sink {
             throw new IllegalStateException("a second state record");
         }
         stateRecord = record;
+    }
+
+    private void add(NamespaceRecord record) {
+        String namespace = record.getNamespace();
+        shares = record.getQuotaBytes() == 0
+                ? shares.withBaseline(shares.baseline().plus(namespace, record.getBaselineBytes()))
+                : shares.withQuota(namespace, new Quota(record.getQuotaBytes(), record.getQuotaReserveFrom(), true));
     }
 
     private void add(SessionRecord record) {

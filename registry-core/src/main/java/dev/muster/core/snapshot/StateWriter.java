@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.snapshot;
 
+import dev.muster.core.NamespaceShares;
+import dev.muster.core.Quota;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.ExpiryBudget;
 import dev.muster.core.catalog.InstanceRecord;
@@ -29,6 +31,7 @@ import dev.muster.internal.v1.LeaseRecord;
 import dev.muster.internal.v1.LockBudgetRecord;
 import dev.muster.internal.v1.LockRecord;
 import dev.muster.internal.v1.MaintenanceEntry;
+import dev.muster.internal.v1.NamespaceRecord;
 import dev.muster.internal.v1.OutcomeRecord;
 import dev.muster.internal.v1.PairRecord;
 import dev.muster.internal.v1.ServiceRecord;
@@ -89,7 +92,29 @@ final class StateWriter {
         for (AutomaticResult result : state.automaticResults().all()) {
             out.write(SnapshotSection.AUTOMATIC_RESULTS, record(result));
         }
+        writeShares(state.shares());
         out.end();
+    }
+
+    private void writeShares(NamespaceShares shares) throws IOException {
+        for (String namespace : shares.limited()) {
+            Quota quota = shares.quotaOf(namespace);
+            out.write(
+                    SnapshotSection.NAMESPACES,
+                    NamespaceRecord.newBuilder()
+                            .setNamespace(namespace)
+                            .setQuotaBytes(quota.bytes())
+                            .setQuotaReserveFrom(quota.reserveFrom())
+                            .build());
+        }
+        for (String namespace : shares.baseline().names()) {
+            out.write(
+                    SnapshotSection.NAMESPACES,
+                    NamespaceRecord.newBuilder()
+                            .setNamespace(namespace)
+                            .setBaselineBytes(shares.baseline().of(namespace))
+                            .build());
+        }
     }
 
     private void writeLocks() throws IOException {

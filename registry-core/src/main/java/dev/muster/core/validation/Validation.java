@@ -5,6 +5,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.MessageOrBuilder;
 import dev.muster.core.Limits;
 import dev.muster.core.Locks;
+import dev.muster.core.NamespaceShares;
 import dev.muster.core.Quota;
 import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceValues;
@@ -12,6 +13,7 @@ import dev.muster.core.catalog.Suspects;
 import dev.muster.core.keyspace.Keyspaces;
 import dev.muster.core.maintenance.Maintenances;
 import dev.muster.core.name.InstanceName;
+import dev.muster.core.name.ServiceName;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Genesis;
 import dev.muster.internal.v1.MarkDown;
@@ -33,6 +35,7 @@ import dev.muster.v1.LookupRequest;
 import dev.muster.v1.Moment;
 import dev.muster.v1.ReadOptions;
 import dev.muster.v1.RegisterRequest;
+import dev.muster.v1.SetNamespaceQuotaRequest;
 import dev.muster.v1.Status;
 import dev.muster.v1.UpdateRequest;
 import java.util.HashSet;
@@ -232,6 +235,22 @@ public final class Validation {
         }
     }
 
+    public void namespaceQuota(SetNamespaceQuotaRequest request) {
+        rejectUnknownFields(request, "set_namespace_quota");
+        TextRules.checkName("namespace", request.getNamespace(), Limits.MAX_NAME_CHARS);
+        if (request.getNamespace().equals(ServiceName.SYSTEM_NAMESPACE)) {
+            throw Rejection.invalid(
+                    "namespace", request.getNamespace(), "another one; the programs of the registry have no quota");
+        }
+        long bytes = request.getBytes();
+        if (bytes != 0 && (bytes < NamespaceShares.MIN_QUOTA_BYTES || bytes > Quota.MAX_BYTES)) {
+            throw Rejection.invalid(
+                    "bytes",
+                    Long.toUnsignedString(bytes),
+                    NamespaceShares.MIN_QUOTA_BYTES + " to " + Quota.MAX_BYTES + ", or 0 for none");
+        }
+    }
+
     /** Checks the name of a client program, which may be empty. */
     public static void clientName(String clientName) {
         TextRules.checkText("client_name", clientName, Limits.MAX_LABEL_CHARS);
@@ -347,6 +366,7 @@ public final class Validation {
             case CHANGE_KEYSPACE -> Keyspaces.FEATURE_LEVEL;
             case SUSPECT_SESSION, CLEAR_SUSPICION -> Suspects.FEATURE_LEVEL;
             case SET_QUOTA -> Quota.FEATURE_LEVEL;
+            case SET_NAMESPACE_QUOTA -> NamespaceShares.FEATURE_LEVEL;
             case START_MAINTENANCE, END_MAINTENANCE, ADVANCE_MAINTENANCE -> Maintenances.FEATURE_LEVEL;
             default -> 1;
         };
@@ -506,7 +526,7 @@ public final class Validation {
         }
     }
 
-    static void pageSize(int pageSize) {
+    public static void pageSize(int pageSize) {
         if (pageSize < 0 || pageSize > Limits.MAX_PAGE_SIZE) {
             throw Rejection.invalid("page_size", Integer.toUnsignedLong(pageSize), "0 to " + Limits.MAX_PAGE_SIZE);
         }

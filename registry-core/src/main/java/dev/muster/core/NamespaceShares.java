@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.core;
+
+import dev.muster.core.catalog.NamespaceSizes;
+import dev.muster.core.collect.HeapBytes;
+import dev.muster.core.collect.OrderedMap;
+import dev.muster.core.hash.Fingerprint;
+
+/**
+ * What divides the {@link Quota} among namespaces: their own quotas, and the baseline. Empty below feature level 6. Immutable.
+ *
+ * <p>The baseline has the sizes that the namespaces had when the registry became {@linkplain Quota#isCrowded crowded}, and tells which
+ * of them have grown since. Their sizes alone cannot tell that: the largest namespace is often production, and not the one that leaks.
+ */
+public final class NamespaceShares {
+    public static final int FEATURE_LEVEL = 6;
+
+    public static final NamespaceShares NONE = new NamespaceShares(OrderedMap.empty(), 0, NamespaceSizes.EMPTY);
+
+    /** The value of {@code Error.quota} if the quota of a namespace refuses a write. */
+    public static final String QUOTA_NAME = "namespace";
+
+    public static final long MIN_QUOTA_BYTES = 64 << 10;
+
+    private static final int BYTES_PER_QUOTA = 32 + HeapBytes.MAP_ENTRY + HeapBytes.bytes(Limits.MAX_NAME_CHARS);
+
+    private final OrderedMap<String, Quota> quotas;
+    private final long quotaSum;
+    private final NamespaceSizes baseline;
+
+    private NamespaceShares(OrderedMap<String, Quota> quotas, long quotaSum, NamespaceSizes baseline) {
+        this.quotas = quotas;
+        this.quotaSum = quotaSum;
+        this.baseline = baseline;
+    }
+
+    public boolean isEmpty() {
+        return quotas.isEmpty() && baseline.isEmpty();
+    }
+
+    public int quotaCount() {
+        return quotas.size();
+    }
+
+    /** The namespaces with a quota of their own, ordered. */
+    public Iterable<String> limited() {
+        return quotas.keys();
+    }
+
+    public Quota quotaOf(String namespace) {
+        Quota quota = quotas.get(namespace);
+        return quota == null ? Quota.NONE : quota;
+    }
+
+    /** Replaces the quota of the namespace. {@link Quota#NONE} removes it. */
+    public NamespaceShares withQuota(String namespace, Quota quota) {
+        return new NamespaceShares(
+                quota.isNone() ? quotas.remove(namespace) : quotas.put(namespace, quota),
+                quotaSum + fingerprint(namespace, quota) - fingerprint(namespace, quotaOf(namespace)),
+                baseline);
+    }
+
+    /** Empty unless the registry is crowded. */
+    public NamespaceSizes baseline() {
+        return baseline;
+    }
+
+    /** Returns the baseline; without one, the given sizes, which would become it. */
+    public NamespaceSizes baselineOr(NamespaceSizes current) {
+        return baseline.isEmpty() ? current : baseline;
+    }
+
+    public NamespaceShares withBaseline(NamespaceSizes sizes) {
+        return sizes == baseline ? this : new NamespaceShares(quotas, quotaSum, sizes);
+    }
+
+    long heapBytes() {
+        return (long) quotas.size() * BYTES_PER_QUOTA + baseline.heapBytes();
+    }
+
+    long fingerprint() {
+        return Fingerprint.mix(quotas.size(), quotaSum, baseline.fingerprint());
+    }
+
+    private static long fingerprint(String namespace, Quota quota) {
+        return quota.isNone() ? 0 : Fingerprint.mix(Fingerprint.of(namespace), quota.fingerprint());
+    }
+}

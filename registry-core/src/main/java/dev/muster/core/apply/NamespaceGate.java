@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.core.apply;
+
+import dev.muster.core.NamespaceShares;
+import dev.muster.core.Quota;
+import dev.muster.core.Rejection;
+import dev.muster.core.apply.QuotaGate.Allowance;
+import dev.muster.core.catalog.NamespaceSizes;
+import dev.muster.core.name.ServiceName;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Judges an operation by the namespaces that it has enlarged, from feature level 6 on. See {@link NamespaceShares}. Stateless. */
+final class NamespaceGate {
+    private NamespaceGate() {}
+
+    /** Rejects growth beyond the quota of a namespace, which has a reserve like the quota of the cluster. */
+    static void checkOwnQuotas(Draft draft) {
+        if (draft.shares.quotaCount() == 0) {
+            return;
+        }
+        for (String namespace : enlarged(draft)) {
+            Quota own = draft.shares.quotaOf(namespace);
+            long size = draft.catalog.namespaces().of(namespace);
+            if (!own.isNone() && size > own.bytes()) {
+                Allowance allowance = QuotaGate.allowance(draft.base(), draft.command());
+                // The result of a health check has to get through, however small the reserve is.
+                if (allowance != Allowance.RESERVE && size > allowance.limit(own)) {
+                    throw Rejection.namespaceQuota(
+                            namespace, own, draft.base().catalog().namespaces().of(namespace));
+                }
+            }
+        }
+    }
+
+    /**
+     * Returns how far new data may exceed a full quota. A namespace may regain its baseline, and grow modestly beside others. Modest
+     * growth ends earlier, so that a leak into many namespaces leaves room for replacements, leases and locks.
+     */
+    static Allowance allowanceForGrowth(Draft draft, Quota quota) {
+        if (draft.base().featureLevel() < NamespaceShares.FEATURE_LEVEL) {
+            return Allowance.QUOTA;
+        }
+        NamespaceSizes baseline = baseline(draft);
+        // A new keyspace enlarges no namespace, and so is treated like a lease or a lock.
+        Allowance allowance = Allowance.HALF_RESERVE;
+        for (String namespace : enlarged(draft)) {
+            long size = draft.catalog.namespaces().of(namespace);
+            long growth = size - baseline.of(namespace);
+            if (growth > 0) {
+                boolean isAlone = draft.catalog.heapBytes() - size <= quota.modestGrowthBytes();
+                if (isAlone || growth > quota.modestGrowthBytes()) {
+                    return Allowance.QUOTA;
+                }
+                allowance = Allowance.QUARTER_RESERVE;
+            }
+        }
+        return allowance;
+    }
+
+    /** Returns the baseline after the operation. It stays the same as long as the registry is crowded. */
+    static NamespaceSizes nextBaseline(Draft draft) {
+        return draft.base().featureLevel() >= NamespaceShares.FEATURE_LEVEL && draft.quota.isCrowded(draft.usedBytes())
+                ? baseline(draft)
+                : NamespaceSizes.EMPTY;
+    }
+
+    private static NamespaceSizes baseline(Draft draft) {
+        return draft.shares.baselineOr(draft.base().catalog().namespaces());
+    }
+
+    /** May name a namespace more than once. */
+    private static List<String> enlarged(Draft draft) {
+        List<String> namespaces = new ArrayList<>(1);
+        if (draft.command().hasAcquireLock()) {
+            // A busy lock has no events.
+            namespaces.add(ServiceName.LOCKS_NAMESPACE);
+        } else {
+            draft.changedServices().forEach(service -> namespaces.add(service.namespace()));
+        }
+        NamespaceSizes before = draft.base().catalog().namespaces();
+        namespaces.removeIf(name -> draft.catalog.namespaces().of(name) <= before.of(name));
+        return namespaces;
+    }
+}
