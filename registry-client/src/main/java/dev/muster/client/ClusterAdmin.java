@@ -2,6 +2,7 @@
 package dev.muster.client;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Administration of a cluster: the state of its nodes, and operator commands. Thread-safe.
@@ -103,6 +104,26 @@ public interface ClusterAdmin {
      */
     default MemoryQuota setQuota(long bytes) {
         throw new UnsupportedOperationException("this implementation of ClusterAdmin has no quota");
+    }
+
+    /** Returns the memory quota with its use by kind, namespace and principal. */
+    default MemoryUse memoryUse() {
+        throw new UnsupportedOperationException("this implementation of ClusterAdmin has no quota");
+    }
+
+    /**
+     * Limits the memory of the instances of a namespace, and returns how many bytes they take now.
+     *
+     * @param bytes at least 64 KiB; 0 removes the quota of the namespace
+     * @throws MusterException with {@link MusterException.Reason#UNSUPPORTED} below feature level 6
+     */
+    default long setNamespaceQuota(String namespace, long bytes) {
+        throw new UnsupportedOperationException("this implementation of ClusterAdmin has no quota");
+    }
+
+    /** Lists the leases of all callers, the oldest first. The stream reads one page at a time. Needs nodes of release 0.6.0. */
+    default Stream<LeaseStatus> leases() {
+        throw new UnsupportedOperationException("this implementation of ClusterAdmin cannot list leases");
     }
 
     /**

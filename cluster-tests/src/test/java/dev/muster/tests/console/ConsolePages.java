@@ -40,6 +40,7 @@ final class ConsolePages {
             new Page("checks", "checked service"),
             new Page("sites", "No other site"),
             new Page("nodes", "Write a snapshot"),
+            new Page("quota", "Largest namespaces"),
             new Page("events", "keyset issued"),
             new Page("keyspaces", "open"),
             new Page("keyspaces/shown", "Ledger"),

@@ -195,6 +195,12 @@ final class ConsolePagesTest {
             assertThat(browser.evaluate("document.querySelector('.health').className")
                             .toString())
                     .contains("warn");
+
+            full.admin().setNamespaceQuota("test", 2 << 20);
+            browser.evaluate("location.hash = '#/quota'");
+            browser.awaitText("2.0 MiB, 0 % used");
+            assertThat(browser.text()).contains("default", "large", "instances", "without credentials");
+            assertThat(Barriers.of(browser)).isEmpty();
         }
     }
 

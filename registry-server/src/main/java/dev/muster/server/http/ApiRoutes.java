@@ -170,6 +170,7 @@ final class ApiRoutes {
     }
 
     private void addLeases() {
+        add(HttpMethod.GET, LEASES, "Lists the leases of all callers.", LeasesGrpc.getListMethod());
         add(
                 HttpMethod.POST,
                 LEASES,
@@ -274,9 +275,14 @@ final class ApiRoutes {
         add(
                 HttpMethod.GET,
                 "/v1/quota",
-                "Returns the memory quota, its use and the largest services.",
+                "Returns the memory quota, and its use by service, namespace and kind.",
                 ClusterGrpc.getGetQuotaMethod());
         add(HttpMethod.PUT, "/v1/quota", "Sets the memory quota.", ClusterGrpc.getSetQuotaMethod());
+        add(
+                HttpMethod.PUT,
+                "/v1/quota/namespaces/{namespace}",
+                "Sets or removes the quota of a namespace.",
+                ClusterGrpc.getSetNamespaceQuotaMethod());
         add(HttpMethod.GET, ACCESS, "Lists principals and roles.", AccessGrpc.getListMethod());
         add(HttpMethod.POST, ACCESS, "Changes a principal, a role or a credential.", AccessGrpc.getChangeMethod());
     }

@@ -5,12 +5,14 @@ import dev.muster.core.Quota;
 import dev.muster.core.RegistryState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Describes a quota or a heap that is nearly full, for the status of a node. Stateless. */
 public final class MemoryWarnings {
     private static final int WARNING_PERCENT = 70;
     private static final int NAMED_SERVICES = 3;
+    private static final int NAMED_NAMESPACES = 3;
 
     private MemoryWarnings() {}
 
@@ -23,6 +25,9 @@ public final class MemoryWarnings {
                     + ", and growth beyond it is refused" + largestServices(state)
                     + "; remove what is not needed, or " + quota.howToRaise());
         }
+        if (leads) {
+            fullNamespaces(state).ifPresent(warnings::add);
+        }
         Heap heap = memory.heap();
         if (isHigh(heap.usedBytes(), heap.maxBytes())) {
             warnings.add("its heap is " + use(heap.usedBytes(), heap.maxBytes()) + largestServices(state)
@@ -30,6 +35,22 @@ public final class MemoryWarnings {
         }
         HeapShares.shortage(state.estimatedBytes(), heap.maxBytes()).ifPresent(warnings::add);
         return warnings;
+    }
+
+    private static Optional<String> fullNamespaces(RegistryState state) {
+        List<String> full = new ArrayList<>();
+        for (String namespace : state.shares().limited()) {
+            long used = state.catalog().namespaces().of(namespace);
+            long limit = state.shares().quotaOf(namespace).bytes();
+            if (isHigh(used, limit) && full.size() < NAMED_NAMESPACES) {
+                full.add(namespace + " (" + used * 100 / limit + " %)");
+            }
+        }
+        return full.isEmpty()
+                ? Optional.empty()
+                : Optional.of("the quota of a namespace is nearly full"
+                        + (state.access().isOpen() ? ": " + String.join(", ", full) : "")
+                        + "; see 'muster quota get --by namespace'");
     }
 
     private static boolean isHigh(long used, long limit) {

@@ -98,6 +98,40 @@ final class HttpApiTest {
     }
 
     @Test
+    void leasesAreListedInPages() {
+        List<Long> granted = Stream.generate(() -> object(send("POST", "/v1/leases", "{\"ttlMillis\":3600000}"))
+                        .get("lease")
+                        .getAsLong())
+                .limit(3)
+                .toList();
+        List<Long> listed = new ArrayList<>();
+        String token = "";
+        do {
+            JsonObject page = object(send("GET", "/v1/leases?pageSize=2&pageToken=" + token, ""));
+            assertThat(page.getAsJsonArray("leases")).hasSizeBetween(1, 2);
+            page.getAsJsonArray("leases")
+                    .forEach(lease ->
+                            listed.add(lease.getAsJsonObject().get("lease").getAsLong()));
+            token = page.get("nextPageToken").getAsString();
+        } while (!token.isEmpty());
+
+        assertThat(listed).containsSequence(granted).doesNotHaveDuplicates();
+        assertThat(send("GET", "/v1/leases?pageToken=x", "").statusCode()).isEqualTo(400);
+    }
+
+    @Test
+    void theQuotaOfANamespaceIsSetAndShown() {
+        assertThat(send("PUT", "/v1/quota/namespaces/limited", "{\"bytes\":65536}")
+                        .statusCode())
+                .isEqualTo(200);
+
+        assertThat(send("GET", "/v1/quota", "").body())
+                .contains("{\"namespace\":\"limited\",\"instances\":0,\"bytes\":0,\"quotaBytes\":65536,");
+        assertThat(send("PUT", "/v1/quota/namespaces/limited", "{\"bytes\":1}").statusCode())
+                .isEqualTo(400);
+    }
+
+    @Test
     void aRenewalTellsThatAnInstanceWasRemovedOrReplaced() {
         long lease = object(send("POST", "/v1/leases", "{\"ttlMillis\":30000}"))
                 .get("lease")

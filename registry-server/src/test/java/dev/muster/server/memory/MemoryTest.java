@@ -4,6 +4,7 @@ package dev.muster.server.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.core.Limits;
+import dev.muster.core.NamespaceShares;
 import dev.muster.core.Quota;
 import dev.muster.core.RegistryState;
 import dev.muster.core.access.AccessControl;
@@ -16,9 +17,12 @@ import dev.muster.internal.v1.Stamp;
 import dev.muster.internal.v1.TermStarted;
 import dev.muster.v1.DeregisterRequest;
 import dev.muster.v1.Endpoint;
+import dev.muster.v1.GrantLeaseRequest;
 import dev.muster.v1.Instance;
 import dev.muster.v1.InstanceKey;
+import dev.muster.v1.KindUse;
 import dev.muster.v1.RegisterRequest;
+import dev.muster.v1.SetNamespaceQuotaRequest;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -210,6 +214,50 @@ final class MemoryTest {
                 .asString()
                 .contains("muster quota get")
                 .doesNotContain("web");
+    }
+
+    @Test
+    void leaderWarnsOfANamespaceThatNearsItsQuota() {
+        state = apply(
+                cluster(NamespaceShares.FEATURE_LEVEL),
+                Command.newBuilder()
+                        .setSetNamespaceQuota(SetNamespaceQuotaRequest.newBuilder()
+                                .setNamespace("default")
+                                .setBytes(64 << 10)));
+        register("web", 10);
+        assertThat(MemoryWarnings.of(state, lead(4 * MIB), true)).isEmpty();
+        register("web", 12);
+        Memory memory = lead(4 * MIB);
+        RegistryState restricted =
+                state.toBuilder().access(AccessControl.restrictedTo("operator")).build();
+
+        assertThat(MemoryWarnings.of(state, memory, true))
+                .singleElement()
+                .asString()
+                .containsPattern("nearly full: default \\(\\d\\d %\\)");
+        assertThat(MemoryWarnings.of(restricted, memory, true))
+                .singleElement()
+                .asString()
+                .doesNotContain("default");
+    }
+
+    @Test
+    void kindsAddUpToTheUseAtEachLevel() {
+        for (int level = 4; level <= Limits.FEATURE_LEVEL; level++) {
+            state = cluster(level);
+            register("web", 3);
+            state = apply(
+                    state,
+                    Command.newBuilder()
+                            .setRequestKey("key")
+                            .setGrantLease(GrantLeaseRequest.newBuilder().setTtlMillis(9000)));
+
+            assertThat(state.results().size()).isOne();
+            assertThat(UseReport.kinds(state).stream()
+                            .mapToLong(KindUse::getBytes)
+                            .sum())
+                    .isEqualTo(state.usedBytes());
+        }
     }
 
     @Test

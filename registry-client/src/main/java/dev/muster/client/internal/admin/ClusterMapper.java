@@ -2,14 +2,17 @@
 package dev.muster.client.internal.admin;
 
 import dev.muster.client.JoinStep;
+import dev.muster.client.LeaseStatus;
 import dev.muster.client.Member;
 import dev.muster.client.MemoryQuota;
+import dev.muster.client.MemoryUse;
 import dev.muster.client.NodeRole;
 import dev.muster.client.NodeStatus;
 import dev.muster.client.StateHash;
 import dev.muster.client.TakenSnapshot;
 import dev.muster.client.UnreachablePort;
 import dev.muster.client.internal.mapping.MessageMapper;
+import dev.muster.v1.ListedLease;
 import dev.muster.v1.QuotaResponse;
 import dev.muster.v1.Role;
 import dev.muster.v1.StateHashResponse;
@@ -90,6 +93,38 @@ final class ClusterMapper {
                         .map(use -> new MemoryQuota.ServiceUse(
                                 use.getNamespace(), use.getService(), use.getInstances(), use.getBytes()))
                         .toList());
+    }
+
+    static MemoryUse memoryUse(QuotaResponse quota) {
+        return new MemoryUse(
+                quota(quota),
+                quota.getKindsList().stream()
+                        .map(use -> new MemoryUse.KindUse(use.getKind(), use.getBytes()))
+                        .toList(),
+                quota.getNamespacesList().stream()
+                        .map(use -> new MemoryUse.NamespaceUse(
+                                use.getNamespace(),
+                                use.getInstances(),
+                                use.getBytes(),
+                                use.getQuotaBytes(),
+                                use.getGrownBytes()))
+                        .toList(),
+                quota.getPrincipalsList().stream()
+                        .map(use -> new MemoryUse.PrincipalUse(use.getPrincipal(), use.getLeases(), use.getSessions()))
+                        .toList(),
+                quota.getStoredResultBytes());
+    }
+
+    static LeaseStatus lease(ListedLease lease) {
+        return new LeaseStatus(
+                lease.getLease(),
+                Duration.ofMillis(lease.getTtlMillis()),
+                lease.getPrincipal(),
+                lease.getSession(),
+                lease.getClientName(),
+                lease.getHeld(),
+                lease.getInstances(),
+                lease.getExample());
     }
 
     static TakenSnapshot takenSnapshot(TakeSnapshotResponse snapshot) {

@@ -3,8 +3,10 @@ package dev.muster.client.internal.admin;
 
 import dev.muster.client.ClusterAdmin;
 import dev.muster.client.JoinStep;
+import dev.muster.client.LeaseStatus;
 import dev.muster.client.Member;
 import dev.muster.client.MemoryQuota;
+import dev.muster.client.MemoryUse;
 import dev.muster.client.MusterException;
 import dev.muster.client.NodeAnswer;
 import dev.muster.client.NodeStatus;
@@ -12,12 +14,17 @@ import dev.muster.client.StateHash;
 import dev.muster.client.TakenSnapshot;
 import dev.muster.client.internal.connection.UnaryCalls;
 import dev.muster.client.internal.loop.BlockingCalls;
+import dev.muster.client.internal.mapping.Pages;
 import dev.muster.v1.AddMemberRequest;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.GetQuotaRequest;
+import dev.muster.v1.LeasesGrpc;
+import dev.muster.v1.ListLeasesRequest;
+import dev.muster.v1.ListLeasesResponse;
 import dev.muster.v1.MembersRequest;
 import dev.muster.v1.RaiseFeatureLevelRequest;
 import dev.muster.v1.RemoveMemberRequest;
+import dev.muster.v1.SetNamespaceQuotaRequest;
 import dev.muster.v1.SetQuotaRequest;
 import dev.muster.v1.StateHashRequest;
 import dev.muster.v1.StatusRequest;
@@ -28,9 +35,12 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Administration of the cluster by unary calls. Thread-safe. */
 public final class GrpcClusterAdmin implements ClusterAdmin {
+    private static final int LEASES_PER_PAGE = 1_000;
+
     private final UnaryCalls calls;
     private final BlockingCalls blocking;
     private final List<String> endpoints;
@@ -115,8 +125,37 @@ public final class GrpcClusterAdmin implements ClusterAdmin {
 
     @Override
     public MemoryQuota quota() {
-        return ClusterMapper.quota(
+        return memoryUse().quota();
+    }
+
+    @Override
+    public MemoryUse memoryUse() {
+        return ClusterMapper.memoryUse(
                 blocking.awaitRead(calls.read(ClusterGrpc.getGetQuotaMethod(), GetQuotaRequest.getDefaultInstance())));
+    }
+
+    @Override
+    public long setNamespaceQuota(String namespace, long bytes) {
+        SetNamespaceQuotaRequest request = SetNamespaceQuotaRequest.newBuilder()
+                .setNamespace(Objects.requireNonNull(namespace, "namespace"))
+                .setBytes(bytes)
+                .build();
+        return blocking.await(calls.write(ClusterGrpc.getSetNamespaceQuotaMethod(), request))
+                .getUsedBytes();
+    }
+
+    @Override
+    public Stream<LeaseStatus> leases() {
+        return Pages.stream(this::leasePage, ListLeasesResponse::getLeasesList, ListLeasesResponse::getNextPageToken)
+                .map(ClusterMapper::lease);
+    }
+
+    private ListLeasesResponse leasePage(String token) {
+        ListLeasesRequest request = ListLeasesRequest.newBuilder()
+                .setPageSize(LEASES_PER_PAGE)
+                .setPageToken(token)
+                .build();
+        return blocking.awaitRead(calls.read(LeasesGrpc.getListMethod(), request));
     }
 
     @Override

@@ -26,6 +26,8 @@ import dev.muster.v1.RemoveMemberRequest;
 import dev.muster.v1.RemoveMemberResponse;
 import dev.muster.v1.Result;
 import dev.muster.v1.Role;
+import dev.muster.v1.SetNamespaceQuotaRequest;
+import dev.muster.v1.SetNamespaceQuotaResponse;
 import dev.muster.v1.SetQuotaRequest;
 import dev.muster.v1.StateHashRequest;
 import dev.muster.v1.StateHashResponse;
@@ -136,12 +138,18 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void getQuota(GetQuotaRequest request, StreamObserver<QuotaResponse> observer) {
-        unary.read(observer, () -> replica.linearize().thenApply(nothing -> quota.describe()));
+        unary.readAfter(observer, replica::linearize, quota::describe);
     }
 
     @Override
     public void setQuota(SetQuotaRequest request, StreamObserver<QuotaResponse> observer) {
         unary.write(observer, () -> quota.set(request.getBytes(), Caller.current()), done -> quota.describe());
+    }
+
+    @Override
+    public void setNamespaceQuota(
+            SetNamespaceQuotaRequest request, StreamObserver<SetNamespaceQuotaResponse> observer) {
+        quota.setForNamespace(request, new Writes(replica, unary), observer);
     }
 
     @Override

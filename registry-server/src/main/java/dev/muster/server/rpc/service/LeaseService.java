@@ -13,6 +13,8 @@ import dev.muster.v1.GrantLeaseResponse;
 import dev.muster.v1.KeepAliveRequest;
 import dev.muster.v1.KeepAliveResponse;
 import dev.muster.v1.LeasesGrpc;
+import dev.muster.v1.ListLeasesRequest;
+import dev.muster.v1.ListLeasesResponse;
 import dev.muster.v1.Request;
 import dev.muster.v1.Result;
 import dev.muster.v1.RevokeLeaseRequest;
@@ -60,6 +62,11 @@ public final class LeaseService extends LeasesGrpc.LeasesImplBase {
     @Override
     public void revoke(RevokeLeaseRequest request, StreamObserver<RevokeLeaseResponse> observer) {
         writes.execute(observer, Request.newBuilder().setRevokeLease(request), Result::getRevokeLease);
+    }
+
+    @Override
+    public void list(ListLeasesRequest request, StreamObserver<ListLeasesResponse> observer) {
+        unary.readAfter(observer, replica::linearize, () -> LeaseList.page(replica.state(), request));
     }
 
     /** Rejects a keep-alive for too many leases or for leases of others. */

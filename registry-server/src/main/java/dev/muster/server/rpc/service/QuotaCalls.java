@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc.service;
 
+import dev.muster.core.NamespaceShares;
 import dev.muster.core.Quota;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
@@ -12,6 +13,7 @@ import dev.muster.reserved.AutomaticKey;
 import dev.muster.server.health.NodeHealth;
 import dev.muster.server.memory.HeapShares;
 import dev.muster.server.memory.Memory;
+import dev.muster.server.memory.UseReport;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.rpc.access.Caller;
@@ -19,6 +21,9 @@ import dev.muster.v1.QuotaResponse;
 import dev.muster.v1.Reason;
 import dev.muster.v1.Result;
 import dev.muster.v1.ServiceUse;
+import dev.muster.v1.SetNamespaceQuotaRequest;
+import dev.muster.v1.SetNamespaceQuotaResponse;
+import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 
 /** Shows and sets the memory quota for an operator. Runs on the leader. Thread-safe. */
@@ -34,7 +39,11 @@ record QuotaCalls(Replica replica, NodeHealth health) {
                 .setQuotaBytes(quota.bytes())
                 .setUsedBytes(state.usedBytes())
                 .setSetByOperator(quota.byOperator())
-                .setSmallestHeapBytes(memory.smallestHeapBytes());
+                .setSmallestHeapBytes(memory.smallestHeapBytes())
+                .addAllKinds(UseReport.kinds(state))
+                .addAllNamespaces(UseReport.namespaces(state))
+                .addAllPrincipals(UseReport.principals(state))
+                .setStoredResultBytes(state.storedResultBytes());
         Memory.largestServices(state, LARGEST_SERVICES)
                 .forEach(service -> response.addLargestServices(ServiceUse.newBuilder()
                         .setNamespace(service.namespace())
@@ -66,6 +75,24 @@ record QuotaCalls(Replica replica, NodeHealth health) {
                     .setDigest(Fingerprint.mix(Command.SET_QUOTA_FIELD_NUMBER, bytes));
         }
         return replica.submit(command.build());
+    }
+
+    void setForNamespace(
+            SetNamespaceQuotaRequest request, Writes writes, StreamObserver<SetNamespaceQuotaResponse> observer) {
+        writes.execute(
+                observer,
+                rules -> {
+                    WriteRules.requireLevel(replica, NamespaceShares.FEATURE_LEVEL, "a quota of a namespace");
+                    rules.namespaceQuota(request);
+                },
+                Command.newBuilder().setSetNamespaceQuota(request),
+                done -> {
+                    RegistryState state = replica.state();
+                    return SetNamespaceQuotaResponse.newBuilder()
+                            .setHeader(state.header(0))
+                            .setUsedBytes(state.catalog().namespaces().of(request.getNamespace()))
+                            .build();
+                });
     }
 
     private static void checkFits(long bytes, long smallestHeap) {

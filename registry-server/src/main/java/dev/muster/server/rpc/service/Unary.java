@@ -42,6 +42,11 @@ public final class Unary {
         finish(observer, within(start(work)));
     }
 
+    /** Computes an answer after a read barrier. It does so in the executor, because the apply thread may complete the barrier. */
+    <T> void readAfter(StreamObserver<T> observer, Supplier<CompletableFuture<Void>> barrier, Supplier<T> answer) {
+        read(observer, () -> barrier.get().thenApplyAsync(nothing -> answer.get(), executor));
+    }
+
     /** Completes a write. After the deadline its outcome is unknown. */
     <T> void write(StreamObserver<T> observer, Supplier<CompletableFuture<Result>> work, Function<Result, T> response) {
         finish(observer, within(start(work)).handle((result, failure) -> respond(result, failure, response)));

@@ -66,18 +66,19 @@ public final class WriteRules {
     static void requireLevel(Replica replica, int level, String what) {
         int active = replica.state().featureLevel();
         if (active < level) {
-            throw needsHigherLevel(what + " is not supported at this feature level", active);
+            throw needsHigherLevel(
+                    what + " is not supported at this feature level", Math.max(level, NEWEST_RULES), active);
         }
     }
 
     private static Rejection needsHigherLevel(Rejection refusal, int active) {
-        return needsHigherLevel(refusal.error().getMessage(), active);
+        return needsHigherLevel(refusal.error().getMessage(), NEWEST_RULES, active);
     }
 
-    private static Rejection needsHigherLevel(String message, int active) {
+    private static Rejection needsHigherLevel(String message, int needed, int active) {
         return Rejection.of(
                 Reason.REASON_UNSUPPORTED,
-                message + "; feature level " + NEWEST_RULES + " allows it, but level " + active
+                message + "; feature level " + needed + " allows it, but level " + active
                         + " is active: when all nodes run the new release, use 'muster upgrade finish'");
     }
 }

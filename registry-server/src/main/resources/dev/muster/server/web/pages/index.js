@@ -11,6 +11,7 @@ import * as keyspaces from './keyspaces.js';
 import * as locks from './locks.js';
 import * as nodes from './nodes.js';
 import * as overview from './overview.js';
+import * as quota from './quota.js';
 import * as service from './service.js';
 import * as services from './services.js';
 import * as sites from './sites.js';
@@ -23,7 +24,7 @@ import * as sites from './sites.js';
 export const MENU = {
   Fleet: { '': overview, services, hosts, checks, keepers, sites },
   Coordination: { locks, keyspaces },
-  Registry: { nodes, events },
+  Registry: { nodes, quota, events },
 };
 
 const PAGES = new Map(Object.values(MENU).flatMap((pages) => Object.entries(pages)));
