@@ -7,6 +7,7 @@ import dev.muster.cli.backup.BackupCommand;
 import dev.muster.cli.checker.CheckerCommand;
 import dev.muster.cli.cluster.HashCommand;
 import dev.muster.cli.cluster.LeaderCommand;
+import dev.muster.cli.cluster.LeasesCommand;
 import dev.muster.cli.cluster.MembersCommand;
 import dev.muster.cli.cluster.QuotaCommand;
 import dev.muster.cli.cluster.SnapshotCommand;
@@ -76,6 +77,7 @@ final class Commands {
         define(CommandTopic.CLUSTER, "leader", () -> new LeaderCommand(context));
         define(CommandTopic.CLUSTER, "upgrade", () -> new UpgradeCommand(context));
         define(CommandTopic.CLUSTER, "quota", () -> new QuotaCommand(context));
+        define(CommandTopic.CLUSTER, "leases", () -> new LeasesCommand(context));
         define(CommandTopic.CLUSTER, "snapshot", () -> new SnapshotCommand(context));
         define(CommandTopic.SECURITY, "access", () -> new AccessCommand(context));
         define(CommandTopic.SECURITY, "tls", () -> new TlsCommand(context));

@@ -3,20 +3,35 @@ package dev.muster.cli.cluster;
 
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
+import dev.muster.cli.context.ExitCode;
+import dev.muster.cli.output.MemoryUseView;
 import dev.muster.cli.output.Output;
 import dev.muster.cli.output.QuotaView;
 import dev.muster.client.MemoryQuota;
+import dev.muster.client.MemoryUse;
 import dev.muster.config.Values;
 import java.util.List;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code muster quota}: shows and sets the memory quota. */
 @Command(name = "quota", header = "Shows and sets the limit for the memory that the data takes on each node.")
 public final class QuotaCommand {
     private static final String DEFAULT = "default";
+    private static final String NONE = "none";
     private static final long MIN_BYTES = 1L << 20;
+    private static final long MIN_NAMESPACE_BYTES = 64L << 10;
     private static final long MAX_BYTES = 1L << 40;
+
+    /** What the rows of {@code get} are. */
+    enum Rows {
+        SERVICE,
+        NAMESPACE,
+        KIND,
+        PRINCIPAL
+    }
 
     private final Context context;
 
@@ -24,13 +39,35 @@ public final class QuotaCommand {
         this.context = context;
     }
 
-    @Command(name = "get", header = "Shows the quota, its use, and the ten largest services.")
-    int get() {
+    @Command(name = "get", header = "Shows the quota, and what fills it.")
+    int get(
+            @Option(
+                            names = "--by",
+                            paramLabel = "ROWS",
+                            defaultValue = "service",
+                            description =
+                                    "What the table lists: service (the ten largest), namespace (the 100 largest, and all with a quota), "
+                                            + "kind, or principal (the ten with the most leases). Default: service")
+                    Rows by) {
         return context.run(client -> {
-            MemoryQuota quota = client.cluster().quota();
+            MemoryUse use = client.cluster().memoryUse();
+            if (by != Rows.SERVICE && use.kinds().isEmpty()) {
+                throw new CliException(
+                        ExitCode.REFUSED,
+                        "--by: the leader reports only services (expected: release 0.6.0 or newer); upgrade the nodes");
+            }
             Output output = context.output();
-            output.list(QuotaView.COLUMNS, quota.largestServices(), () -> QuotaView.document(quota));
-            output.talk(QuotaView.sentence(quota));
+            Supplier<?> document = () -> MemoryUseView.document(use);
+            switch (by) {
+                case SERVICE -> output.list(QuotaView.COLUMNS, use.quota().largestServices(), document);
+                case NAMESPACE -> output.list(MemoryUseView.NAMESPACES, use.namespaces(), document);
+                case KIND -> output.list(MemoryUseView.KINDS, use.kinds(), document);
+                case PRINCIPAL -> output.list(MemoryUseView.PRINCIPALS, use.principals(), document);
+            }
+            if (by == Rows.SERVICE && output.isTable()) {
+                MemoryUseView.summary(use).forEach(output::talk);
+            }
+            output.talk(QuotaView.sentence(use.quota()));
         });
     }
 
@@ -44,7 +81,12 @@ public final class QuotaCommand {
                             description = "A size such as 80MiB, up to a third of the smallest heap of the members. "
                                     + "Or 'default': a quarter of that heap, also after it has changed.")
                     String size) {
-        long bytes = size.equals(DEFAULT) ? 0 : parse(size);
+        long bytes = parse(size, DEFAULT, MIN_BYTES);
+        if (!context.namespaceOption().isEmpty()) {
+            context.output()
+                    .talk(
+                            "warning: this sets the quota of the whole cluster; for one namespace, use 'muster quota set-namespace'");
+        }
         return context.run(client -> {
             MemoryQuota quota = client.cluster().setQuota(bytes);
             context.output()
@@ -55,11 +97,28 @@ public final class QuotaCommand {
         });
     }
 
-    private static long parse(String size) {
+    @Command(
+            name = "set-namespace",
+            header = "Gives a namespace a quota of its own.",
+            description = "It limits the memory of the instances in the namespace, and reserves nothing for them. "
+                    + "A quota below the use removes nothing, and refuses growth. Needs feature level 6.")
+    int setNamespace(
+            @Parameters(paramLabel = "NAMESPACE", description = "The namespace. It need not have instances.")
+                    String namespace,
+            @Parameters(paramLabel = "SIZE", description = "A size such as 8MiB, at least 64KiB. Or 'none'.")
+                    String size) {
+        long bytes = parse(size, NONE, MIN_NAMESPACE_BYTES);
+        return context.run(client -> MemoryUseView.changed(
+                context.output(), namespace, bytes, client.cluster().setNamespaceQuota(namespace, bytes)));
+    }
+
+    private static long parse(String size, String wordForZero, long minBytes) {
         try {
-            return Values.size(MIN_BYTES, MAX_BYTES).apply(size);
+            return size.equals(wordForZero)
+                    ? 0
+                    : Values.size(minBytes, MAX_BYTES).apply(size);
         } catch (IllegalArgumentException e) {
-            throw CliException.invalid("SIZE: " + size, "'" + DEFAULT + "', or " + e.getMessage());
+            throw CliException.invalid("SIZE: " + size, "'" + wordForZero + "', or " + e.getMessage());
         }
     }
 }

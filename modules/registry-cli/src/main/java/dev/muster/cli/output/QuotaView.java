@@ -26,6 +26,10 @@ public final class QuotaView {
     }
 
     public static JsonObject document(MemoryQuota quota) {
+        return fields(quota).toObject();
+    }
+
+    static JsonFields fields(MemoryQuota quota) {
         return new JsonFields()
                 .number("quotaBytes", quota.bytes())
                 .number("usedBytes", quota.usedBytes())
@@ -33,8 +37,7 @@ public final class QuotaView {
                 .number("smallestHeapBytes", quota.smallestHeapBytes())
                 .array(
                         "largestServices",
-                        quota.largestServices().stream().map(QuotaView::json).toList())
-                .toObject();
+                        quota.largestServices().stream().map(QuotaView::json).toList());
     }
 
     private static JsonObject json(ServiceUse use) {

@@ -253,6 +253,18 @@ public final class ServicesCommand {
     }
 
     @Command(
+            name = "remove",
+            header = "Deregisters all instances of a service.",
+            description =
+                    "Asks first; without a terminal it exits with 4, as it does if the service has no instances. "
+                            + "Instances that are registered after the question stay. Needs the permissions read and register on the service.")
+    int remove(
+            @Parameters(paramLabel = "SERVICE", description = "The service.") String service,
+            @Option(names = "--yes", description = "Does not ask.") boolean yes) {
+        return context.run(client -> new ServiceRemoval(context, client).run(service, yes));
+    }
+
+    @Command(
             name = "update",
             header = "Changes the status, the weight or the metadata of an instance.",
             description =
