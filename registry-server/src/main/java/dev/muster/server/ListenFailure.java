@@ -14,22 +14,22 @@ final class ListenFailure {
     private ListenFailure() {}
 
     /**
-     * The cause and its correction, as text for the operator; {@code message} is the message of the operating system.
-     */
-    static String reason(String host, String message) {
+     * The cause and its correction, as text for the operator; {@code message} is the message of the operating system. The mode {@code --dev} has no peers. */
+    static String reason(String host, String message, boolean isDev) {
+        String settings = isDev ? "`listen`" : "`peers` or `listen`";
         InetAddress address;
         try {
             address = InetAddress.getByName(host);
         } catch (UnknownHostException e) {
-            return "the host name " + host + " cannot be resolved; correct `peers`, `listen` or the name service";
+            return "the host name " + host + " cannot be resolved; correct " + (isDev ? "" : "`peers`, ")
+                    + "`listen` or the name service";
         }
         if (!isLocal(address)) {
-            return address.getHostAddress()
-                    + " is not an address of this host; correct `peers` or `listen`, or wait until"
-                    + " the network is up";
+            return address.getHostAddress() + " is not an address of this host; correct " + settings
+                    + ", or wait until the network is up";
         }
         return message.contains("in use")
-                ? "another process uses the port; end it, or change `peers`"
+                ? "another process uses the port; end it, or change " + (isDev ? "`listen`" : "`peers`")
                 : "the address is one of this host, but the port cannot be used: " + message;
     }
 

@@ -24,10 +24,11 @@ public final class Main {
     /** Null without {@code --dev}. */
     private final @Nullable DevMode dev;
 
-    private final NodeLauncher launcher = new NodeLauncher(this::exit);
+    private final NodeLauncher launcher;
 
     private Main(@Nullable DevMode dev) {
         this.dev = dev;
+        this.launcher = new NodeLauncher(this::exit, dev != null);
     }
 
     /** Runs a node until the process receives a termination signal. */

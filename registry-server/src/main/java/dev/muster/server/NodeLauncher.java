@@ -19,10 +19,16 @@ public final class NodeLauncher {
     private static final Logger LOG = LoggerFactory.getLogger("dev.muster.server.Main");
 
     private final Consumer<ExitCode> exit;
+    private final boolean isDev;
 
     /** Creates a launcher; {@code exit} has to end the node at once. */
     public NodeLauncher(Consumer<ExitCode> exit) {
+        this(exit, false);
+    }
+
+    NodeLauncher(Consumer<ExitCode> exit, boolean isDev) {
         this.exit = exit;
+        this.isDev = isDev;
     }
 
     /** Blocks until the node is a member of its cluster. Returns nothing if the start has failed. */
@@ -42,7 +48,9 @@ public final class NodeLauncher {
             } else {
                 String host = effective.config().listen().host();
                 LOG.error(
-                        "{}: {}", e.getMessage(), ListenFailure.reason(host, String.valueOf(bindFailure.getMessage())));
+                        "{}: {}",
+                        e.getMessage(),
+                        ListenFailure.reason(host, String.valueOf(bindFailure.getMessage()), isDev));
                 exit.accept(ExitCode.PORT_TAKEN);
             }
         }

@@ -67,7 +67,7 @@ export const SERVING = {
   title: 'Serving',
   cell: (counts) => html`<span>
     <span class="ratio"><strong>${number(counts.serving)}</strong> of ${number(counts.instances + counts.lost)}</span>${' '}
-    <span class="quiet">${troubleOf(counts)}</span>
+    <span class="quiet trouble">${troubleOf(counts)}</span>
   </span>`,
 };
 
