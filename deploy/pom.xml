@@ -214,6 +214,53 @@
 
   <profiles>
     <profile>
+      <!-- Adds the Java libraries to the distribution. The quick start, which compiles no tests, saves their build and Spring's download. -->
+      <id>libraries</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <!-- Only for the order of the build. -->
+          <groupId>dev.muster</groupId>
+          <artifactId>muster-spring-cloud-starter</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-assembly-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>libraries</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>single</goal>
+                </goals>
+                <configuration>
+                  <descriptors>
+                    <descriptor>src/main/assembly/libraries.xml</descriptor>
+                  </descriptors>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Packages for operating systems, see docs/operating/install.md: ./mvnw -DskipTests -Ppackages package -pl deploy -am -->
       <id>packages</id>
       <properties>
@@ -259,7 +306,7 @@
                     <data>
                       <src>${project.build.directory}/muster-${project.version}</src>
                       <type>directory</type>
-                      <excludes>bin/**,cds/**,systemd/**,LICENSE</excludes>
+                      <excludes>bin/**,cds/**,integrations/**,systemd/**,LICENSE</excludes>
                       <mapper>
                         <type>perm</type>
                         <prefix>/opt/muster</prefix>

@@ -60,6 +60,24 @@
       <outputDirectory>docs</outputDirectory>
       <fileMode>0644</fileMode>
     </fileSet>
+    <fileSet>
+      <!-- The clients for Python and Node.js, as pip and npm install them. -->
+      <directory>../integrations</directory>
+      <includes>
+        <include>python/README.md</include>
+        <include>python/pyproject.toml</include>
+        <include>python/examples/*.py</include>
+        <include>python/src/muster/*.py</include>
+        <include>python/src/muster/py.typed</include>
+        <include>nodejs/README.md</include>
+        <include>nodejs/package.json</include>
+        <include>nodejs/index.d.ts</include>
+        <include>nodejs/examples/*.mjs</include>
+        <include>nodejs/src/*.js</include>
+      </includes>
+      <outputDirectory>integrations</outputDirectory>
+      <fileMode>0644</fileMode>
+    </fileSet>
   </fileSets>
   <files>
     <file>

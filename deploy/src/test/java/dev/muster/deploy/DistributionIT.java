@@ -6,7 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +48,41 @@ final class DistributionIT {
         assertThat(Stream.of("Dockerfile", "kubernetes/muster.yaml", "kubernetes/chart/templates/_helpers.tpl"))
                 .allSatisfy(file -> assertThat(HOME.resolve(file)).isRegularFile());
         assertThat(HOME.resolve("bin/pods.sh")).isExecutable();
+    }
+
+    @Test
+    void hasTheClientsForPythonAndNodeJs() throws IOException {
+        for (String folder : List.of("integrations/python/src/muster", "integrations/nodejs/src")) {
+            assertThat(files(Path.of("..", folder), ""))
+                    .filteredOn(Files::isRegularFile)
+                    .isNotEmpty()
+                    .allSatisfy(file -> assertThat(HOME.resolve(folder).resolve(file.getFileName()))
+                            .hasSameBinaryContentAs(file));
+        }
+        assertThat(HOME.resolve("integrations/python/pyproject.toml")).isRegularFile();
+        assertThat(HOME.resolve("integrations/nodejs/package.json")).isRegularFile();
+    }
+
+    @Test
+    void hasTheStarterWithAllThatItNeedsOfMuster() throws IOException {
+        String version = System.getProperty("muster.version");
+        Pattern dependency = Pattern.compile(
+                "(?s)<dependency>\\s*<groupId>dev.muster</groupId>\\s*<artifactId>(.*?)<.*?</dependency>");
+        Deque<String> needed = new ArrayDeque<>(List.of("muster-spring-cloud-starter"));
+        Set<String> found = new HashSet<>();
+        while (!needed.isEmpty()) {
+            String artifact = needed.remove();
+            String file = "integrations/maven/dev/muster/%1$s/%2$s/%1$s-%2$s".formatted(artifact, version);
+            assertThat(HOME.resolve(file + ".jar")).isRegularFile();
+            dependency
+                    .matcher(Files.readString(HOME.resolve(file + ".pom")))
+                    .results()
+                    .filter(each -> !each.group().contains("<optional>true")
+                            && !each.group().contains("<scope>provided"))
+                    .forEach(each -> needed.add(each.group(1)));
+            found.add(artifact);
+        }
+        assertThat(found).contains("muster-client", "registry-files");
     }
 
     private static List<Path> files(Path folder, String suffix) throws IOException {
