@@ -323,7 +323,7 @@ groups:
           description: "'muster events ls --since 10m' shows why."
 
       # The next three rules need /metrics/services, see prometheus.yml. Each node serves that page, even if it is cut off. The rules
-      # read only the node with the newest state, so a cluster has one alert. Instances in maintenance count in none of them.
+      # read only the node with the newest state, so a cluster has one alert. Maintenance counts only if it has emptied a service unconfirmed.
       # Keepers, checkers, mirrors and backups, which are the namespace "muster", have the alerts above.
       - alert: MusterServiceDown
         expr: >-
@@ -337,7 +337,7 @@ groups:
           summary: "{{ $labels.namespace }}/{{ $labels.service }} ({{ $labels.job }}) has no instance that serves."
           description: >-
             'muster explain {{ $labels.service }} --namespace {{ $labels.namespace }}' shows why. If the service was given up, deregister
-            its instances and acknowledge its losses.
+            its instances and acknowledge its losses. If maintenance has emptied it on purpose, start that again with --yes.
 
       # A service whose last instance flaps is never down for long enough, so this rule goes on for 2 minutes after it was degraded.
       - alert: MusterServiceMostlyDown
@@ -354,7 +354,7 @@ groups:
           summary: >-
             Only {{ $value | humanizePercentage }} of the instances of {{ $labels.namespace }}/{{ $labels.service }} ({{ $labels.job }}) serve.
           description: >-
-            'muster explain {{ $labels.service }} --namespace {{ $labels.namespace }}' shows why. If other instances have replaced the lost
+            'muster explain {{ $labels.service }} --namespace {{ $labels.namespace }}' shows why. If the service no longer needs the lost
             ones, acknowledge the losses.
 
       # The end of a single instance says nothing about its host. Neither does an instance that reports the status down by itself.
@@ -388,6 +388,19 @@ groups:
           description: >-
             'muster services ls --troubled' names the services. Add the job for that page from the example prometheus.yml. If it is there,
             the list of targets in Prometheus shows its error. If the job works, give its role the permission to read all services.
+
+      # Prometheus renames a scraped label if the target has one of that name, as each target of the Prometheus Operator does.
+      - alert: MusterServiceLabelsReplaced
+        expr: >-
+          group by (job) (muster_service_condition{exported_namespace!=""} or muster_service_condition{exported_service!=""}
+          or muster_host_condition{exported_host!=""})
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          manual: docs/operating/monitoring.md#services-and-hosts
+          summary: "Alerts about the services or hosts of {{ $labels.job }} are missing or misnamed, because labels of the target replace theirs."
+          description: >-
+            Set 'honor_labels: true' in the job for /metrics/services. With the Helm chart, use the value podMonitor.services.
 
       # For the job "services" in prometheus.yml.
       - alert: MusterServiceGone

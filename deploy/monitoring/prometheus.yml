@@ -10,8 +10,10 @@ scrape_configs:
       - {source_labels: [__meta_muster_node], target_label: instance}
 
   # The services and hosts of that cluster, as its nodes see them. Alerts and the dashboard need the same label "job" on both pages.
+  # With honor_labels, a label "namespace" or "service" of the target does not replace that of a service.
   - job_name: muster-fleet
     metrics_path: /metrics/services
+    honor_labels: true
     http_sd_configs:
       - url: http://10.0.0.1:7442/v1/prometheus/nodes
       - url: http://10.0.0.2:7442/v1/prometheus/nodes
@@ -36,6 +38,7 @@ scrape_configs:
 
   - job_name: muster-tls-fleet
     metrics_path: /metrics/services
+    honor_labels: true
     scheme: https
     tls_config: *certificate
     http_sd_configs:

@@ -44,6 +44,8 @@ tls:
     checker: ""
     # With the common name "mirror", only for mirrors. Default: FULLNAME-mirror
     mirror: ""
+    # With the common name "prometheus", only for podMonitor.services. Default: FULLNAME-prometheus
+    prometheus: ""
 
 # The DNS domain of the Kubernetes cluster, for the names in certificates.
 clusterDomain: cluster.local
@@ -112,6 +114,8 @@ extraEnv: []
 # For the Prometheus Operator.
 podMonitor:
   enabled: false
+  # Also scrapes /metrics/services, which the alerts about services and hosts need. With TLS, Prometheus then needs a role.
+  services: false
   labels: {}
 
 # Regular backups to a volume of their own, by the pod FULLNAME-backup-0.

@@ -18,7 +18,7 @@ priorityClassName: high
 commonLabels: {team: platform}
 podLabels: {tier: registry}
 extraEnv: [{name: MUSTER_LOG_LEVEL, value: debug}]
-podMonitor: {enabled: true, labels: {release: prometheus}}
+podMonitor: {enabled: true, services: true, labels: {release: prometheus}}
 backup:
   enabled: true
   every: 1h30m

@@ -377,6 +377,18 @@ tests:
           - {labels: '{alertname="MusterServicesNotScraped", job="narrow"}', value: 1}
           - {labels: '{alertname="MusterServiceDown", job="wide"}', value: 1}
 
+  - name: labels of the target replace those of the services
+    interval: 1m
+    input_series:
+      - {series: 'muster_build_info{job="kept", instance="a"}', values: '1x20'}
+      - {series: 'muster_service_condition{job="kept", namespace="n", service="s", condition="healthy"}', values: '1x20'}
+      - {series: 'muster_service_condition{job="pods", namespace="muster", exported_namespace="n", service="s", condition="healthy"}', values: '1x20'}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="MusterServiceLabelsReplaced", job="pods"}', value: 1}
+
   - name: the page of services was never scraped, or is not any more
     interval: 1m
     input_series:

@@ -132,6 +132,22 @@ final class ChartIT {
     }
 
     @Test
+    void servicesAreScrapedWithTheirOwnLabelsAndACertificate() throws Exception {
+        Manifests chart = render(ALL_VALUES);
+        JsonObject monitor = chart.get("PodMonitor/registry");
+        String page = "spec/podMetricsEndpoints/1/";
+
+        assertThat(text(monitor, page + "path")).isEqualTo("/metrics/services");
+        assertThat(text(monitor, page + "honorLabels")).isEqualTo("true");
+        assertThat(text(monitor, page + "tlsConfig/keySecret/name"))
+                .isEqualTo(text(chart.get("Certificate/registry-prometheus"), "spec/secretName"));
+        assertThat(texts(chart.get("Certificate/registry-tls"), "spec/dnsNames"))
+                .contains(text(monitor, page + "tlsConfig/serverName"));
+        assertThat(text(render(ALL_VALUES + " --set tls.enabled=false").get("PodMonitor/registry"), page + "scheme"))
+                .isEmpty();
+    }
+
+    @Test
     void openShiftAssignsTheIds() throws Exception {
         String openShift = "--set backup.enabled=true --api-versions security.openshift.io/v1";
         for (String set : List.of("StatefulSet/muster", "StatefulSet/muster-backup")) {
