@@ -60,6 +60,7 @@ final class MonitoringAlertsTest {
                         .size()
                 == 3);
 
+        client.maintenance().start(MaintenanceScope.service("default", "only-here"), "its only host");
         client.maintenance().start(MaintenanceScope.host(PLANNED), "kernel");
         planned.die();
         dead.die();
@@ -80,6 +81,7 @@ final class MonitoringAlertsTest {
         setPayments(client, InstanceStatus.UP);
         awaitFurther(alerts, "resolved MusterHostDown " + DEAD, "resolved MusterServiceDown payments");
 
+        client.maintenance().end(MaintenanceScope.service("default", "only-here"));
         client.maintenance().end(MaintenanceScope.host(PLANNED));
         awaitFurther(alerts, "firing MusterHostDown " + PLANNED, "firing MusterServiceDown only-here");
     }

@@ -36,6 +36,8 @@ public record Quota(long bytes, long reserveFrom, boolean byOperator) {
     private static final int LEDGER_DIVISOR = 64;
     private static final int CROWDED_DIVISOR = 16;
     private static final int MODEST_GROWTH_DIVISOR = 64;
+    private static final int OUTAGES_DIVISOR = 32;
+    private static final long MAX_OUTAGE_BYTES = 8L << 20;
 
     /** Returns the quota that an operator sets while the state uses {@code usedBytes}. */
     public static Quota ofOperator(long bytes, long usedBytes) {
@@ -92,6 +94,11 @@ public record Quota(long bytes, long reserveFrom, boolean byOperator) {
     /** How much the tombstones may take: a fixed share, and the part of the quota that is not used. */
     public long tombstoneBytes(long usedBytes) {
         return isNone() ? Long.MAX_VALUE : bytes / HISTORY_DIVISOR + Math.max(0, bytes - usedBytes);
+    }
+
+    /** How much the outages of services may take. They take it from the share of the tombstones. */
+    public long outageBytes() {
+        return isNone() ? MAX_OUTAGE_BYTES : Math.min(MAX_OUTAGE_BYTES, bytes / OUTAGES_DIVISOR);
     }
 
     /** How much the settled ranges of keyspaces may take: a fixed share, and what data and tombstones leave. */

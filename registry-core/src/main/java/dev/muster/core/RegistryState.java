@@ -6,6 +6,7 @@ import dev.muster.core.catalog.Catalog;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.event.EventRing;
 import dev.muster.core.event.OpenPairs;
+import dev.muster.core.event.Outages;
 import dev.muster.core.hash.Fingerprint;
 import dev.muster.core.keyspace.Keyspaces;
 import dev.muster.core.lease.Lease;
@@ -43,6 +44,7 @@ public final class RegistryState {
     private final Keyspaces keyspaces;
     private final EventRing events;
     private final OpenPairs pairs;
+    private final Outages outages;
     private final AccessControl access;
     private final KeyedResults results;
     private final AutomaticResults automaticResults;
@@ -66,6 +68,7 @@ public final class RegistryState {
         this.keyspaces = builder.keyspaces;
         this.events = builder.events;
         this.pairs = builder.pairs;
+        this.outages = builder.outages;
         this.access = builder.access;
         this.results = builder.results;
         this.automaticResults = builder.automaticResults;
@@ -168,6 +171,10 @@ public final class RegistryState {
         return pairs;
     }
 
+    public Outages outages() {
+        return outages;
+    }
+
     public AccessControl access() {
         return access;
     }
@@ -242,6 +249,7 @@ public final class RegistryState {
         return FIXED_BYTES
                 + usedBytes()
                 + catalog.tombstoneBytes()
+                + outages.heapBytes()
                 + events.heapBytes()
                 + storedResultBytes()
                 + catalog.namespaces().heapBytes()
@@ -263,11 +271,11 @@ public final class RegistryState {
     }
 
     /**
-     * The hash of the current content. Keyspaces, open pairs, access control, locks, the quota, maintenance and the results of requests with a key are
+     * The hash of the current content. Outages, keyspaces, open pairs, access control, locks, the quota, maintenance and the results of requests with a key are
      * included only if there are any, so that a state without them has the same hash as before these features existed.
      */
     public long contentHash() {
-        long base = baseHash();
+        long base = outages.isEmpty() ? baseHash() : Fingerprint.mix(baseHash(), outages.fingerprint());
         long withKeyspaces = keyspaces.isEmpty() ? base : Fingerprint.mix(base, keyspaces.fingerprint());
         long withPairs = pairs.size() == 0 ? withKeyspaces : Fingerprint.mix(withKeyspaces, pairs.fingerprint());
         long withAccess = access.isEmpty() ? withPairs : Fingerprint.mix(withPairs, access.fingerprint());
@@ -329,6 +337,7 @@ public final class RegistryState {
         private Keyspaces keyspaces = Keyspaces.empty();
         private EventRing events = EventRing.empty();
         private OpenPairs pairs = OpenPairs.empty();
+        private Outages outages = Outages.empty();
         private AccessControl access = AccessControl.empty();
         private KeyedResults results = KeyedResults.empty();
         private AutomaticResults automaticResults = AutomaticResults.empty();
@@ -355,6 +364,7 @@ public final class RegistryState {
             this.keyspaces = state.keyspaces;
             this.events = state.events;
             this.pairs = state.pairs;
+            this.outages = state.outages;
             this.access = state.access;
             this.results = state.results;
             this.automaticResults = state.automaticResults;
@@ -420,6 +430,11 @@ public final class RegistryState {
 
         public Builder pairs(OpenPairs pairs) {
             this.pairs = pairs;
+            return this;
+        }
+
+        public Builder outages(Outages outages) {
+            this.outages = outages;
             return this;
         }
 

@@ -92,6 +92,15 @@ final class StateSizeTest {
     }
 
     @Test
+    void outagesWithANamespaceEach() throws IOException {
+        fill(i -> switch (i % 3) {
+            case 0 -> "grant ttl=9000";
+            case 1 -> "register n" + i + "/web/a lease=" + state.revision();
+            default -> "expire " + (state.revision() - 1);
+        });
+    }
+
+    @Test
     void timedMaintenance() throws IOException {
         fill(i -> "maintain service=team/s" + i + " id=i" + i + " for=1h reason=ř" + "x".repeat(250));
     }

@@ -269,12 +269,13 @@ final class CatalogChanges {
         UndoRecord undo = draft.undoRecord(key, current);
         draft.catalog = draft.catalog.without(key, draft.nextRevision());
         draft.emit(
-                EventType.EVENT_TYPE_INSTANCE_DEREGISTERED,
-                "deregistered",
-                key,
-                current.incarnation(),
-                current.lease(),
-                undo);
+                        EventType.EVENT_TYPE_INSTANCE_DEREGISTERED,
+                        "deregistered",
+                        key,
+                        current.incarnation(),
+                        current.lease(),
+                        undo)
+                .setCheckFailed(LossEvents.isRemovalByChecker(draft, current));
         return 0;
     }
 

@@ -13,6 +13,7 @@ import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.event.EventRecord;
 import dev.muster.core.event.EventRing;
 import dev.muster.core.event.OpenPairs;
+import dev.muster.core.event.Outages;
 import dev.muster.core.hash.Fingerprint;
 import dev.muster.core.keyspace.Keyspaces;
 import dev.muster.core.lease.Leases;
@@ -58,6 +59,7 @@ final class Draft {
     Sessions sessions;
     Keyspaces keyspaces;
     OpenPairs pairs;
+    Outages outages;
     AccessControl access;
     KeyedResults results;
     AutomaticResults automaticResults;
@@ -93,6 +95,7 @@ final class Draft {
         this.sessions = base.sessions();
         this.keyspaces = base.keyspaces();
         this.pairs = base.pairs();
+        this.outages = base.outages();
         this.access = base.access();
         this.results = base.results();
         this.automaticResults = base.automaticResults();
@@ -204,6 +207,7 @@ final class Draft {
         sessions = admittedSessions;
         keyspaces = base.keyspaces();
         pairs = base.pairs();
+        outages = base.outages();
         access = base.access();
         results = base.results();
         automaticResults = base.automaticResults();
@@ -276,7 +280,9 @@ final class Draft {
     /** Emits an event about an instance that is added or changed, with its new status. */
     void emit(EventType type, String cause, InstanceName key, InstanceRecord instance, UndoRecord undo) {
         EventDraft event = emit(type, cause, key, instance.incarnation(), instance.lease(), undo)
-                .setStatus(instance.status());
+                .setStatus(instance.status())
+                .setMayReplace(
+                        type == EventType.EVENT_TYPE_INSTANCE_REGISTERED && LossEvents.mayReplace(this, instance));
         InstanceRecord before = undo.instance();
         if (type == EventType.EVENT_TYPE_INSTANCE_UPDATED && before != null) {
             event.setUpdate(before.toInstance(), instance.toInstance());
@@ -394,19 +400,23 @@ final class Draft {
     }
 
     private Outcome changedOutcome(CommandResult result) {
+        OutageChanges.follow(this, events);
         List<EventRecord> numbered = finishEvents();
         EventRing ring = base.events().append(numbered, settings.getMaxEvents()).limitedTo(quota.eventBytes());
         Catalog trimmed = catalog.evictTombstones(settings.getMaxTombstones())
-                .evictTombstonesAbove(quota.tombstoneBytes(usedBytes()), Limits.MAX_EVICTIONS_PER_COMMAND);
+                .evictTombstonesAbove(
+                        quota.tombstoneBytes(usedBytes()) - outages.heapBytes(), Limits.MAX_EVICTIONS_PER_COMMAND);
         RegistryState state = next.newRevision(nextRevision())
                 .clockMillis(clockMillis)
                 .catalog(trimmed)
                 .leases(leases)
                 .keyspaces(
                         rules.keyspaces().hasLifeCycle()
-                                ? keyspaces.summariseAbove(quota.ledgerBytes(usedBytes(), trimmed.tombstoneBytes()))
+                                ? keyspaces.summariseAbove(
+                                        quota.ledgerBytes(usedBytes(), trimmed.tombstoneBytes() + outages.heapBytes()))
                                 : keyspaces)
                 .pairs(pairs)
+                .outages(outages)
                 .access(access)
                 .maintenance(maintenance)
                 .quota(quota)

@@ -2,9 +2,11 @@
 package dev.muster.core.apply;
 
 import dev.muster.core.Limits;
+import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.event.EventRecord;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.wire.WireWriter;
+import dev.muster.reserved.IncidentType;
 import dev.muster.v1.Event;
 import dev.muster.v1.EventType;
 import dev.muster.v1.Failover;
@@ -44,6 +46,8 @@ final class EventDraft {
     private long leaderTimeMillis;
     private int update;
     private int suspicion;
+    private boolean mayReplace;
+    private boolean checkFailed;
 
     EventDraft(EventType type, String cause, String actor, long session) {
         this.type = type;
@@ -142,6 +146,51 @@ final class EventDraft {
         return this;
     }
 
+    EventDraft setMayReplace(boolean mayReplace) {
+        this.mayReplace = mayReplace;
+        return this;
+    }
+
+    EventDraft setCheckFailed(boolean checkFailed) {
+        this.checkFailed = checkFailed;
+        return this;
+    }
+
+    EventType type() {
+        return type;
+    }
+
+    /** Whether its instance has ended without a request, and no keeper is about to restart it. */
+    boolean isLoss() {
+        return type == EventType.EVENT_TYPE_INSTANCE_EXPIRED
+                || checkFailed
+                || (type == EventType.EVENT_TYPE_CLIENT && kind.equals(IncidentType.GAVE_UP.eventKind()));
+    }
+
+    /** Returns the fields that a list of losses needs. */
+    Event toLoss(InstanceName name, long timeMillis) {
+        Event.Builder loss = Event.newBuilder()
+                .setKey(name.toProto())
+                .setTimeMillis(timeMillis)
+                .setType(type)
+                .setKind(kind)
+                .setCause(cause)
+                .setLease(lease)
+                .setSession(session)
+                .setCheckFailed(checkFailed);
+        InstanceRecord removed = past == null ? null : past.instance();
+        if (removed != null) {
+            Instance last = removed.toInstance();
+            Instance.Builder kept = loss.getPastBuilder()
+                    .getInstanceBuilder()
+                    .setZone(last.getZone())
+                    .setVersion(last.getVersion());
+            last.getEndpointsList()
+                    .forEach(endpoint -> kept.addEndpointsBuilder().setHost(endpoint.getHost()));
+        }
+        return loss.build();
+    }
+
     /** Sets the kind of an update. */
     EventDraft setUpdate(Instance before, Instance after) {
         boolean isInPlace = before.getEndpointsList().equals(after.getEndpointsList())
@@ -154,6 +203,8 @@ final class EventDraft {
     /** Encodes the event at its position in the event log, with the fields of the active level. */
     EventRecord toRecord(long sequence, long revision, long timeMillis, int featureLevel, WireWriter out) {
         out.clear();
+        out.number(Event.CHECK_FAILED_FIELD_NUMBER, checkFailed ? 1 : 0);
+        out.number(Event.MAY_REPLACE_FIELD_NUMBER, mayReplace ? 1 : 0);
         out.number(Event.SUSPICION_FIELD_NUMBER, suspicion);
         if (featureLevel >= Limits.DETAILS_FEATURE_LEVEL) {
             out.number(Event.UPDATE_FIELD_NUMBER, update);

@@ -3,16 +3,23 @@ package dev.muster.core.apply;
 
 import dev.muster.core.Rejection;
 import dev.muster.core.catalog.Catalog;
+import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
+import dev.muster.core.catalog.SystemMetadata;
 import dev.muster.core.catalog.Tombstone;
+import dev.muster.core.event.Outages;
+import dev.muster.core.maintenance.Coverage;
 import dev.muster.core.name.InstanceName;
+import dev.muster.core.name.ServiceName;
+import dev.muster.reserved.ReservedNames;
 import dev.muster.v1.AcknowledgeLossesRequest;
 import dev.muster.v1.AcknowledgeLossesResponse;
 import dev.muster.v1.EventType;
 import dev.muster.v1.InstanceKey;
 import dev.muster.v1.Result;
+import dev.muster.v1.Status;
 
-/** Appends acknowledgements of losses to the event log. The state knows no losses: nodes derive them from events. Stateless. */
+/** Puts into the event log what nodes need to know about losses. Nodes derive losses from events, and the state knows only those of {@link OutageChanges}. Stateless. */
 final class LossEvents {
     private LossEvents() {}
 
@@ -36,6 +43,31 @@ final class LossEvents {
         }
         return draft.response(
                 Result.ACKNOWLEDGE_LOSSES_FIELD_NUMBER, AcknowledgeLossesResponse.SKIPPED_FIELD_NUMBER, skipped);
+    }
+
+    /** Whether this new instance can replace a lost one. */
+    static boolean mayReplace(Draft draft, InstanceRecord instance) {
+        return draft.base().featureLevel() >= Outages.FEATURE_LEVEL && !Coverage.isExempt(instance);
+    }
+
+    /** A request to deregister has no reason. But checkers of all releases send one only for {@code remove-after}, and in their session. */
+    static boolean isRemovalByChecker(Draft draft, InstanceRecord instance) {
+        long session = draft.command().getSession();
+        return draft.base().featureLevel() >= Outages.FEATURE_LEVEL
+                && session != 0
+                && instance.status() == Status.STATUS_DOWN
+                && SystemMetadata.isChecked(instance.toInstance())
+                && hasChecker(draft.catalog, session);
+    }
+
+    private static boolean hasChecker(Catalog catalog, long session) {
+        for (ServiceName service : catalog.servicesUnderLease(session).keySet()) {
+            if (service.namespace().equals(ReservedNames.NAMESPACE)
+                    && service.service().startsWith(ReservedNames.CHECKER_PREFIX)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Without a tombstone, the instance may have been removed as late as the last one that was forgotten. */

@@ -45,6 +45,7 @@ final class MaintenanceChanges {
                 .setScope(scope.toProto())
                 .setReason(request.getReason())
                 .setActor(draft.actor())
+                .setConfirmed(request.getConfirmed() || entry.getRecord().getConfirmed())
                 .setStartMillis(goesOn ? entry.getRecord().getStartMillis() : now)
                 .setEndMillis(request.getDurationMillis() == 0 ? 0 : now + request.getDurationMillis())
                 .build();

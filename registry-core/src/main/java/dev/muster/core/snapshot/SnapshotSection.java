@@ -45,6 +45,8 @@ enum SnapshotSection {
     AUTOMATIC_RESULTS(19),
     /** {@link dev.muster.internal.v1.NamespaceRecord}s: quotas, then baselines, each ordered by name. Requires feature level 6. */
     NAMESPACES(20),
+    /** The {@link dev.muster.v1.Event} of each outage, ordered by service. Requires feature level 6. */
+    OUTAGES(21),
     /** Not records, but the length and checksum of everything before. */
     END(255);
 

@@ -15,6 +15,8 @@ import dev.muster.core.event.EventRecord;
 import dev.muster.core.event.EventRing;
 import dev.muster.core.event.OpenPair;
 import dev.muster.core.event.OpenPairs;
+import dev.muster.core.event.Outage;
+import dev.muster.core.event.Outages;
 import dev.muster.core.keyspace.KeyRange;
 import dev.muster.core.keyspace.Keyspace;
 import dev.muster.core.keyspace.Keyspaces;
@@ -53,6 +55,7 @@ import dev.muster.internal.v1.SnapshotHeader;
 import dev.muster.internal.v1.StateRecord;
 import dev.muster.internal.v1.TombstoneRecord;
 import dev.muster.v1.AccessRole;
+import dev.muster.v1.Event;
 import dev.muster.v1.Principal;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -76,6 +79,7 @@ final class StateReader implements FrameReader.Sink {
     private Sessions sessions = Sessions.empty();
     private Keyspaces keyspaces = Keyspaces.empty();
     private OpenPairs pairs = OpenPairs.empty();
+    private Outages outages = Outages.empty();
     private AccessControl access = AccessControl.empty();
     private KeyedResults results = KeyedResults.empty();
     private AutomaticResults automaticResults = AutomaticResults.empty();
@@ -110,6 +114,7 @@ final class StateReader implements FrameReader.Sink {
             case MAINTENANCE -> maintenance = maintenance.with(MaintenanceEntry.parseFrom(record));
             case AUTOMATIC_RESULTS -> add(AutomaticResultRecord.parseFrom(record));
             case NAMESPACES -> add(NamespaceRecord.parseFrom(record));
+            case OUTAGES -> outages = outages.with(Outage.of(Event.parseFrom(record)));
             case END -> throw new IllegalStateException("the end has no records");
         }
     }
@@ -131,6 +136,7 @@ final class StateReader implements FrameReader.Sink {
                 .keyspaces(keyspaces.closingNewOnes(stateRecord.getNewKeyspacesClosed()))
                 .events(EventRing.of(header.getFirstEvent(), events))
                 .pairs(pairs)
+                .outages(outages)
                 .access(access)
                 .results(results)
                 .automaticResults(automaticResults.withCompleteFrom(stateRecord.getAutomaticResultsFrom()))

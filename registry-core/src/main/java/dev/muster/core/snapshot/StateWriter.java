@@ -10,6 +10,7 @@ import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.catalog.Tombstone;
 import dev.muster.core.event.EventRecord;
 import dev.muster.core.event.OpenPair;
+import dev.muster.core.event.Outage;
 import dev.muster.core.keyspace.KeyRange;
 import dev.muster.core.keyspace.Keyspace;
 import dev.muster.core.lease.EndedLease;
@@ -93,6 +94,9 @@ final class StateWriter {
             out.write(SnapshotSection.AUTOMATIC_RESULTS, record(result));
         }
         writeShares(state.shares());
+        for (Outage outage : state.outages().all()) {
+            out.write(SnapshotSection.OUTAGES, outage.toEvent());
+        }
         out.end();
     }
 

@@ -2,6 +2,7 @@
 package dev.muster.server.fleet;
 
 import dev.muster.core.RegistryState;
+import dev.muster.core.event.Outages;
 import dev.muster.memory.MemoryBudget;
 import dev.muster.server.history.EventHistory;
 import dev.muster.server.replica.ReplicaException;
@@ -93,7 +94,7 @@ public final class Fleet {
         }
         CompletableFuture<Round> turn = new CompletableFuture<>();
         CompletableFuture<R> result = turn.thenApply(round -> {
-            reserveForAnswer(round.inventory());
+            reserveForAnswer(round.inventory(), round.state().outages());
             return answer.apply(new VisibleFleet(
                     round.state(), round.state().header(ageMillis), identity, round.inventory(), journal));
         });
@@ -142,9 +143,10 @@ public final class Fleet {
         }
     }
 
-    private void reserveForAnswer(Inventory decoded) {
+    private void reserveForAnswer(Inventory decoded, Outages outages) {
         reserve(decoded.heapBytes()
                 + PLACEMENT_BYTES * decoded.placements()
+                + 2 * outages.heapBytes()
                 + (long) SERVICE_BYTES * decoded.services()
                 + (long) LOSS_BYTES * journal.losses().weight());
     }

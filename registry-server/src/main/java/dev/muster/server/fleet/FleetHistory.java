@@ -22,12 +22,13 @@ final class FleetHistory {
 
     private static final int MAX_LOSSES = 50_000;
     private static final int TRANSITIONS_PER_LOSS = 2;
+    private static final int LOSSES_PER_RECENT_INSTANCE = 5;
 
     /** A heap of 512 MiB has the full history. */
     private static final int HEAP_BYTES_PER_LOSS = (512 << 20) / MAX_LOSSES;
 
     /** With a profile and a service of its own. */
-    private static final int LOSS_BYTES = 500;
+    private static final int LOSS_BYTES = 564;
 
     private static final int TRANSITION_BYTES = 240;
 
@@ -37,6 +38,7 @@ final class FleetHistory {
     private final int maxLosses;
     private final Losses losses;
     private final Timeline timeline;
+    private final Replacements replacements;
     private final Interner<ServiceName> services = Interners.newWeakInterner();
 
     private long sequence;
@@ -62,6 +64,7 @@ final class FleetHistory {
         this.maxLosses = maxLosses;
         this.losses = new Losses(maxLosses);
         this.timeline = new Timeline(maxTransitions);
+        this.replacements = new Replacements(1 + maxLosses / LOSSES_PER_RECENT_INSTANCE, losses);
     }
 
     /** Adds the next event that the node has. */
@@ -103,17 +106,19 @@ final class FleetHistory {
 
     private void endMaintenance(Scope scope) {
         maintenanceEndMillis = eventMillis;
-        for (Loss loss : losses.endMaintenance(scope)) {
-            timeline.add(new Transition(
-                    loss.name(),
-                    eventMillis,
-                    Transition.ABSENT,
-                    Transition.ABSENT,
-                    loss.profile(),
-                    false,
-                    true,
-                    false));
-        }
+        losses.endMaintenance(scope).forEach(loss -> addChangeOf(loss, true));
+    }
+
+    private void addChangeOf(Loss loss, boolean counts) {
+        timeline.add(new Transition(
+                loss.name(),
+                eventMillis,
+                Transition.ABSENT,
+                Transition.ABSENT,
+                loss.profile(),
+                !counts,
+                counts,
+                false));
     }
 
     private void addAbout(InstanceName name, Event event) {
@@ -121,7 +126,16 @@ final class FleetHistory {
         Supplier<Profile> last = () -> event.hasPast() ? Profile.of(past) : timeline.lastProfile(name);
         boolean wasLost = losses.counts(name);
         boolean isPlanned = isPlanned(name, event);
+        boolean wasMissed = losses.open(name).isPresent();
         losses.add(name, event, eventMillis, last, isPlanned);
+        if (event.hasPast()) {
+            replacements.add(name, event, eventMillis, wasMissed).ifPresent(loss -> {
+                losses.replace(loss);
+                if (loss.counts() && !loss.name().equals(name)) {
+                    addChangeOf(loss, false);
+                }
+            });
+        }
         boolean isLost = losses.counts(name);
         boolean looksTheSame = past.getStatus() == event.getStatus() && Details.isUpdateInPlace(event);
         if ((event.hasPast() && !looksTheSame) || wasLost != isLost) {
@@ -172,7 +186,8 @@ final class FleetHistory {
     long heapBytes() {
         return (long) LOSS_BYTES * losses.weight()
                 + (long) TRANSITION_BYTES * timeline.weight()
-                + (long) SERVICE_BYTES * timeline.services();
+                + (long) SERVICE_BYTES * timeline.services()
+                + replacements.heapBytes();
     }
 
     /** Of the last event; 0 if there is none. */

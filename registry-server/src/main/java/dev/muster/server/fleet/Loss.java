@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.fleet;
 
+import dev.muster.core.event.Outage;
 import dev.muster.core.maintenance.Scope;
 import dev.muster.core.name.InstanceName;
+import dev.muster.server.history.KeeperReport;
+import dev.muster.v1.Event;
 import dev.muster.v1.ExplanationReason;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An instance that has ended without a request. Immutable.
  *
- * @param lease the lease that has expired; 0 if only a keeper has reported the end
+ * @param lease the lease that has expired; 0 if a checker has removed it, or only a keeper has reported the end
  * @param acknowledgedBy null while the loss counts
  * @param inMaintenance whether it does not count because of maintenance that has not ended
  */
@@ -25,11 +28,58 @@ record Loss(
     /** Released clients know no other way in which a loss stops counting than that somebody has acknowledged it. */
     private static final String MAINTENANCE = "maintenance";
 
+    private static final String REPLACEMENT = "replacement";
+
+    private static final String CHECK_FAILED = "its check failed for the time in remove-after";
+
+    /** Takes an expiry, or a removal by a checker. */
+    static Loss removed(InstanceName name, Event event, long time, String cause, Profile profile) {
+        if (event.getCheckFailed()) {
+            return new Loss(
+                    name, time, 0, ExplanationReason.EXPLANATION_REASON_DOWN, CHECK_FAILED, profile, null, false);
+        }
+        ExplanationReason reason = event.getSession() == event.getLease()
+                ? ExplanationReason.EXPLANATION_REASON_LOST
+                : ExplanationReason.EXPLANATION_REASON_EXPIRED;
+        return new Loss(name, time, event.getLease(), reason, cause, profile, null, false);
+    }
+
+    static Loss of(Outage outage) {
+        Event event = outage.toEvent();
+        Profile profile = Profile.of(event.getPast().getInstance());
+        KeeperReport report = KeeperReport.of(event);
+        return report == null
+                ? removed(outage.instance(), event, outage.timeMillis(), event.getCause(), profile)
+                : new Loss(
+                        outage.instance(),
+                        outage.timeMillis(),
+                        0,
+                        report.reason(),
+                        KeeperReport.cause(event),
+                        profile,
+                        null,
+                        false);
+    }
+
+    /** Whether a keeper has reported it. That keeper restarts the same id, so no other instance replaces it. */
+    boolean isReported() {
+        return reason != ExplanationReason.EXPLANATION_REASON_LOST
+                && reason != ExplanationReason.EXPLANATION_REASON_EXPIRED
+                && reason != ExplanationReason.EXPLANATION_REASON_DOWN;
+    }
+
+    /** Whether it is neither acknowledged nor replaced. */
+    boolean isOpen() {
+        return counts() || inMaintenance;
+    }
+
+    Loss replaced() {
+        return new Loss(name, timeMillis, lease, reason, cause, profile, REPLACEMENT, false);
+    }
+
     /** Expiries share their causes. The report of a keeper has its own. */
     int weight() {
-        boolean hasExpired = reason == ExplanationReason.EXPLANATION_REASON_LOST
-                || reason == ExplanationReason.EXPLANATION_REASON_EXPIRED;
-        return profile.weightWith(name.id().length() + (hasExpired ? 0 : cause.length()));
+        return profile.weightWith(name.id().length() + (isReported() ? cause.length() : 0));
     }
 
     boolean counts() {

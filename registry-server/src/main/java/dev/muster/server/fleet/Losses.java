@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -37,6 +38,9 @@ final class Losses {
     private final Set<Long> keeperLeases = new LinkedHashSet<>();
 
     private final Interner<String> texts = Interners.newWeakInterner();
+    /** The losses that a new instance can replace. */
+    private final Moments replaceable = new Moments();
+
     private int weight;
     private long droppedUntil;
 
@@ -55,28 +59,37 @@ final class Losses {
             case EVENT_TYPE_INSTANCE_REGISTERED, EVENT_TYPE_INSTANCE_REPLACED -> remove(name);
             case EVENT_TYPE_INSTANCE_EXPIRED -> {
                 if (!name.service().equals(MIRROR_LEASES)) {
-                    put(expired(name, event, time, last.get()).excusedIf(isPlanned));
+                    put(removed(name, event, time, last.get()).excusedIf(isPlanned));
                 }
             }
             case EVENT_TYPE_INSTANCE_DEREGISTERED -> {
                 Loss known = byName.get(name);
-                if (known != null) {
+                if (event.getCheckFailed()) {
+                    put(removed(name, event, time, last.get()));
+                } else if (known != null) {
                     store(known.with(last.get()).excusedIf(isPlanned));
                 }
             }
             case EVENT_TYPE_CLIENT, EVENT_TYPE_CLIENT_INTERRUPTED -> reported(name, event, time, last, isPlanned);
             case EVENT_TYPE_LOSS_ACKNOWLEDGED ->
-                byName.computeIfPresent(name, (same, loss) -> loss.acknowledged(texts.intern(event.getActor())));
+                Optional.ofNullable(byName.get(name))
+                        .ifPresent(loss -> store(loss.acknowledged(texts.intern(event.getActor()))));
             case EVENT_TYPE_KEEPER_LOST -> keeperLost(event.getLease());
             default -> {}
         }
     }
 
-    private Loss expired(InstanceName name, Event event, long time, Profile profile) {
-        ExplanationReason reason = event.getSession() == event.getLease()
-                ? ExplanationReason.EXPLANATION_REASON_LOST
-                : ExplanationReason.EXPLANATION_REASON_EXPIRED;
-        return new Loss(name, time, event.getLease(), reason, texts.intern(event.getCause()), profile, null, false);
+    private Loss removed(InstanceName name, Event event, long time, Profile profile) {
+        return Loss.removed(name, event, time, texts.intern(event.getCause()), profile);
+    }
+
+    /** Returns the loss of the service that a new instance would replace. */
+    Optional<Loss> newestReplaceable(ServiceName service) {
+        return replaceable.newest(service).map(moment -> byName.get(moment.name()));
+    }
+
+    void replace(Loss loss) {
+        store(loss.replaced());
     }
 
     /** As in explanations, a later event of a client can take back a report, but not an expiry. */
@@ -88,7 +101,7 @@ final class Losses {
             Profile profile = known == null ? last.get() : known.profile();
             put(new Loss(name, time, lease, report.reason(), KeeperReport.cause(event), profile, null, false)
                     .excusedIf(isPlanned));
-        } else if (lease == 0 && KeeperReport.isOutdatedBy(event)) {
+        } else if (known != null && known.isReported() && lease == 0 && KeeperReport.isOutdatedBy(event)) {
             remove(name);
         }
     }
@@ -122,6 +135,11 @@ final class Losses {
     private void store(Loss loss) {
         Loss replaced = byName.put(loss.name(), loss);
         weight += loss.weight() - (replaced == null ? 0 : replaced.weight());
+        if (loss.isOpen() && !loss.isReported()) {
+            replaceable.add(loss.name(), loss.timeMillis());
+        } else {
+            replaceable.remove(loss.name(), loss.timeMillis());
+        }
         while (weight > capacity) {
             droppedUntil = oldest().timeMillis();
             remove(oldest().name());
@@ -130,7 +148,10 @@ final class Losses {
 
     private void remove(InstanceName name) {
         Loss removed = byName.remove(name);
-        weight -= removed == null ? 0 : removed.weight();
+        if (removed != null) {
+            weight -= removed.weight();
+            replaceable.remove(name, removed.timeMillis());
+        }
     }
 
     private Loss oldest() {
@@ -151,6 +172,10 @@ final class Losses {
     /** The time of the newest loss for which there was no room; 0 if none. */
     long droppedUntil() {
         return droppedUntil;
+    }
+
+    Optional<Loss> open(InstanceName name) {
+        return Optional.ofNullable(byName.get(name)).filter(Loss::isOpen);
     }
 
     boolean contains(InstanceName name) {

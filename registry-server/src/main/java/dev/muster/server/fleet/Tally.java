@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param losses also those that do not count because of the present maintenance
  * @param maintenance that of the service or the host as a whole
  * @param ofMinorService whether this is a host with a single instance, such as a pod, whose service has only minor trouble
+ * @param isUnconfirmed whether this is a service that unconfirmed maintenance has emptied
  */
 record Tally<N>(
         N name,
@@ -31,14 +32,15 @@ record Tally<N>(
         List<Loss> losses,
         InstanceCounts counts,
         @Nullable MaintenanceRecord maintenance,
-        boolean ofMinorService) {
+        boolean ofMinorService,
+        boolean isUnconfirmed) {
     static <N> Tally<N> of(
             VisibleFleet view,
             N name,
             List<Inventory.Item> items,
             List<Loss> losses,
             @Nullable MaintenanceRecord maintenance) {
-        return new Tally<>(name, items, losses, count(view, items, losses), maintenance, false);
+        return new Tally<>(name, items, losses, count(view, items, losses), maintenance, false, false);
     }
 
     static InstanceCounts count(VisibleFleet view, List<Inventory.Item> items, List<Loss> losses) {
@@ -109,7 +111,7 @@ record Tally<N>(
 
     Condition condition() {
         int expected = counts.getInstances() - counts.getInMaintenance();
-        if (maintenance != null || expected + counts.getLost() == 0) {
+        if (maintenance != null || (expected + counts.getLost() == 0 && !isUnconfirmed)) {
             return Condition.CONDITION_MAINTENANCE;
         }
         int called = counts.getServing() - counts.getZeroWeight();
@@ -118,6 +120,10 @@ record Tally<N>(
         }
         int doubts = counts.getLost() + counts.getHeld() + counts.getFailingChecks() + counts.getIdleChecks();
         return doubts > 0 || called < expected ? Condition.CONDITION_DEGRADED : Condition.CONDITION_HEALTHY;
+    }
+
+    Tally<N> unconfirmed() {
+        return new Tally<>(name, items, losses, counts, maintenance, ofMinorService, true);
     }
 
     Trouble trouble() {
@@ -132,7 +138,7 @@ record Tally<N>(
     Tally<N> among(Set<ServiceName> minorServices) {
         boolean isSingle = items.size() + losses.size() == 1;
         return isSingle && minorServices.containsAll(services())
-                ? new Tally<>(name, items, losses, counts, maintenance, true)
+                ? new Tally<>(name, items, losses, counts, maintenance, true, false)
                 : this;
     }
 

@@ -19,6 +19,7 @@ import dev.muster.v1.InstanceKey;
 import dev.muster.v1.MaintenanceRecord;
 import dev.muster.v1.Permission;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,11 @@ public final class VisibleFleet {
     /** The services with a loss that counts. */
     private final Supplier<Set<ServiceName>> withLosses;
 
+    /** The outages that the history no longer has as open losses, the oldest one first. */
+    private final Supplier<List<Loss>> lasting;
+
+    private final Supplier<MaintenanceOutages> planned;
+
     VisibleFleet(RegistryState state, Header header, String identity, Inventory inventory, FleetHistory journal) {
         this(state, header, identity, false, inventory, journal);
     }
@@ -61,6 +67,12 @@ public final class VisibleFleet {
         this.inventory = inventory;
         this.journal = journal;
         this.checkers = new RunningCheckers(state);
+        this.lasting = Suppliers.memoize(() -> Streams.stream(state.outages().all())
+                .filter(outage -> journal.losses().open(outage.instance()).isEmpty())
+                .map(Loss::of)
+                .sorted(Comparator.comparingLong(Loss::timeMillis))
+                .toList());
+        this.planned = Suppliers.memoize(() -> new MaintenanceOutages(state, losses(name -> true), journal.timeline()));
         this.withLosses = Suppliers.memoize(() -> losses(name -> true)
                 .filter(this::counts)
                 .map(loss -> loss.name().service())
@@ -78,7 +90,9 @@ public final class VisibleFleet {
     public List<InstanceKey> possibleLosses(List<InstanceKey> keys) {
         boolean knowsAll = journal.coverage().getComplete();
         return keys.stream()
-                .filter(key -> !knowsAll || journal.losses().contains(InstanceName.of(key)))
+                .filter(key -> !knowsAll
+                        || journal.losses().contains(InstanceName.of(key))
+                        || state.outages().contains(InstanceName.of(key)))
                 .toList();
     }
 
@@ -116,7 +130,9 @@ public final class VisibleFleet {
     }
 
     Tally<ServiceName> tally(ServiceName name, List<Loss> losses) {
-        return Tally.of(this, name, items(name), losses, state.maintenance().ofService(name));
+        Tally<ServiceName> tally =
+                Tally.of(this, name, items(name), losses, state.maintenance().ofService(name));
+        return planned.get().isUnconfirmed(name, tally.items()) ? tally.unconfirmed() : tally;
     }
 
     Tally<String> tally(String host, List<Inventory.Item> items, List<Loss> losses) {
@@ -137,13 +153,7 @@ public final class VisibleFleet {
                 scopesInMaintenance()
                         .filter(each -> !each.isHost() && each.id().isEmpty())
                         .map(Scope::service),
-                journal.timeline()
-                        .oldestFirst()
-                        .filter(each -> each.isPlanned() && each.after() == Transition.ABSENT)
-                        .filter(each -> state.maintenance()
-                                        .covering(each.name(), each.profile().hosts())
-                                != null)
-                        .map(each -> each.name().service()));
+                planned.get().withAbsentInstances());
     }
 
     private Stream<Scope> scopesInMaintenance() {
@@ -168,9 +178,11 @@ public final class VisibleFleet {
         return loss.counts() || (loss.inMaintenance() && maintenanceOf(loss) != null);
     }
 
-    /** Returns the losses as the events leave them, also those that do not count, the oldest one first. */
+    /** Returns the outages, and the losses as the events leave them, also those that do not count, the oldest one first. */
     Stream<Loss> losses(Predicate<ServiceName> scope) {
-        return journal.losses().all().stream()
+        Stream<Loss> recent = journal.losses().all().stream()
+                .filter(loss -> loss.isOpen() || !state.outages().contains(loss.name()));
+        return Stream.concat(lasting.get().stream(), recent)
                 .filter(loss -> scope.test(loss.name().service())
                         && allows(Permission.PERMISSION_READ, loss.name().service())
                         && state.catalog().instance(loss.name()) == null);
@@ -188,7 +200,8 @@ public final class VisibleFleet {
             return false;
         }
         return items.stream().anyMatch(item -> !item.instance().inMaintenance())
-                || withLosses.get().contains(name);
+                || withLosses.get().contains(name)
+                || planned.get().isUnconfirmed(name, items);
     }
 
     long revision(ServiceName name) {

@@ -79,10 +79,9 @@ final class FleetListsTest extends FleetFixture {
 
     @Test
     void lossesOfAHostAreOneGroupAndOthersBelongToTheirService() {
-        leased("h1", "web/1", "test/api/1");
-        expire(leased("h2", "web/2"));
-        expire(leased("h3", "web/3"));
-        expire(leased("H9", "web/9", "batch/1"));
+        Stream.of("web/1", "test/api/1").forEach(name -> register(instance(name, "h1"), 0));
+        List.of(leased("h2", "web/2"), leased("h3", "web/3"), leased("H9", "web/9", "batch/1"))
+                .forEach(this::expire);
 
         SummarizeFleetResponse summary = summary();
 
@@ -126,7 +125,9 @@ final class FleetListsTest extends FleetFixture {
 
     @Test
     void lossEndsWithAReturnAnAcknowledgementOrADay() {
+        leased("h", "old/2");
         expire(leased("h", "back/1", "known/1", "old/1"));
+        deregister("old/2");
         leased("h", "back/1");
         deregister("back/1");
         acknowledge("known/1", 0);

@@ -210,8 +210,10 @@ final class FleetMaintenanceTest extends FleetFixture {
 
     private void start(MaintenanceScope scope) {
         run(Command.newBuilder()
-                .setStartMaintenance(
-                        StartMaintenanceRequest.newBuilder().setScope(scope).setReason("kernel")));
+                .setStartMaintenance(StartMaintenanceRequest.newBuilder()
+                        .setScope(scope)
+                        .setReason("kernel")
+                        .setConfirmed(true)));
     }
 
     private void end(MaintenanceScope scope) {

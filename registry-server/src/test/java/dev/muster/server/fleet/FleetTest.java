@@ -44,9 +44,13 @@ final class FleetTest extends FleetFixture {
 
         assertThat(summary().getCoverage().getLimit()).isEqualTo("this node does not have the earlier events");
         assertThat(summary().getCoverage().getFromMillis()).isEqualTo(START + 5 * MINUTE);
-        assertThat(summary().getCounts().getLost()).isZero();
+        assertThat(summary().getCounts().getLost())
+                .as("the outage in the state")
+                .isOne();
         assertThat(lanes("web").getKnownFromMillis()).isEqualTo(START + 5 * MINUTE);
-        assertThat(services(ListFleetServicesRequest.newBuilder().addStripSeconds(3_600))
+        assertThat(services(ListFleetServicesRequest.newBuilder()
+                                .setService("web")
+                                .addStripSeconds(3_600))
                         .getServices(0)
                         .getStrips(0)
                         .getLowestList())
@@ -70,7 +74,7 @@ final class FleetTest extends FleetFixture {
     @Test
     void fullJournalTellsSinceWhenItKnowsEverything() {
         for (int i = 0; i < 3; i++) {
-            expire(leased("h", "web/" + i));
+            expire(leased("h", "web-" + i + "/1"));
             pass(1);
         }
         FleetHistory journal = new FleetHistory(2, 2);
@@ -89,7 +93,7 @@ final class FleetTest extends FleetFixture {
     @Test
     void journalKeepsFewerLargeEntries() {
         for (int i = 0; i < 3; i++) {
-            expire(leased(("h".repeat(59) + ".").repeat(4) + "example", "web/" + i));
+            expire(leased(("h".repeat(59) + ".").repeat(4) + "example", "web-" + i + "/1"));
             pass(1);
         }
         FleetHistory journal = new FleetHistory(4, 6);

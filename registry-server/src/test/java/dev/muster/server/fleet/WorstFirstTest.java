@@ -13,6 +13,7 @@ import dev.muster.v1.ListFleetServicesRequest;
 import dev.muster.v1.ListLanesRequest;
 import dev.muster.v1.LossGroup;
 import dev.muster.v1.Status;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class WorstFirstTest extends FleetFixture {
@@ -56,8 +57,7 @@ final class WorstFirstTest extends FleetFixture {
     void hostWithASingleInstanceIsAsMinorAsItsService() {
         add("cache", 39, 0);
         add("pair", 1, 0);
-        expire(leased("pod", "cache/a"));
-        expire(leased("dead", "cache/b", "cache/c"));
+        List.of(leased("pod", "cache/a"), leased("dead", "cache/b", "cache/c")).forEach(this::expire);
         expire(leased("half", "pair/a"));
 
         assertThat(hosts())
@@ -71,8 +71,8 @@ final class WorstFirstTest extends FleetFixture {
     @Test
     void groupOfLossesIsAsBadAsItsHostOrItsWorstService() {
         add("cache", 39, 0);
-        expire(leased("dead", "cache/a", "cache/b"));
-        expire(leased("single", "cache/c"));
+        List.of(leased("dead", "cache/a", "cache/b"), leased("single", "cache/c"))
+                .forEach(this::expire);
 
         assertThat(summary().getGroupsList())
                 .extracting(LossGroup::getGroup, LossGroup::getCondition, LossGroup::getMinor)

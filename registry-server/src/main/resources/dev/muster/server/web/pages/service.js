@@ -122,8 +122,9 @@ function Instances({ lines, losses, summary, at }) {
     ...line,
     state: !line.registered && acknowledged.has(line.id) ? ACKNOWLEDGED : stateOf(line),
   }));
+  const open = new Set(present.filter((loss) => !isAcknowledged(loss)).map(({ id }) => id));
   /** @param {Row} row */
-  const isCurrent = (row) => row.registered || (row.state !== ACKNOWLEDGED && isLost(row, timeOf(at)));
+  const isCurrent = (row) => row.registered || open.has(row.id) || (row.state !== ACKNOWLEDGED && isLost(row, timeOf(at)));
   const current = rows.filter(isCurrent);
   const former = rows.filter((row) => !isCurrent(row));
   /** @type {Column<Row>} */

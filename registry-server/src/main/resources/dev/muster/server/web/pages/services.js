@@ -52,6 +52,6 @@ export const filters = listFilters('Name, id, address, key=value');
 export const view = (listing) =>
   html`<${FleetList} noun="service" listing=${listing} rows=${listing.services} columns=${COLUMNS} keyOf=${serviceName}
     legend=${StripLegend()}>
-    A service is listed while it has an instance, or a loss of the last day that nobody has acknowledged. The search takes a part
+    A service is listed while it has an instance, or a loss that still counts. The search takes a part
     of its name, or of the id, host or version of an instance; an address with a port; or key=value of the metadata.
   <//>`;

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.core.event;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.muster.core.collect.HeapBytes;
+import dev.muster.core.hash.Fingerprint;
+import dev.muster.core.name.InstanceName;
+import dev.muster.v1.Event;
+
+/**
+ * The loss that has left a service without a serving instance. Immutable.
+ *
+ * @param encoded a short form of the event about the loss
+ */
+public record Outage(InstanceName instance, long timeMillis, ByteString encoded) {
+    /** The record, its name, and its keys and entries in {@link Outages}, also those of its namespace. */
+    private static final int FIXED_BYTES = 144 + 4 * HeapBytes.MAP_ENTRY;
+
+    public static Outage of(Event loss) {
+        return new Outage(
+                InstanceName.of(loss.getKey()), loss.getTimeMillis(), ByteString.copyFrom(Fingerprint.encode(loss)));
+    }
+
+    /** Parses the event. Of the instance it has only hosts, zone and version. */
+    public Event toEvent() {
+        try {
+            return Event.parseFrom(encoded);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("the loss of " + instance + " cannot be parsed", e);
+        }
+    }
+
+    String namespace() {
+        return instance.service().namespace();
+    }
+
+    int heapBytes() {
+        return FIXED_BYTES
+                + HeapBytes.name(namespace())
+                + HeapBytes.name(instance.service().service())
+                + HeapBytes.name(instance.id())
+                + HeapBytes.bytes(encoded.size());
+    }
+
+    long fingerprint() {
+        return Fingerprint.of(encoded.toByteArray());
+    }
+}

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.fleet;
+
+import dev.muster.core.name.InstanceName;
+import dev.muster.core.name.ServiceName;
+import java.util.Comparator;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/** Instances with a time each, which are found by service and time. Not thread-safe. */
+final class Moments {
+    record Moment(InstanceName name, long timeMillis) {}
+
+    private final NavigableSet<Moment> all =
+            new TreeSet<>(Comparator.comparing((Moment each) -> each.name().service())
+                    .thenComparingLong(Moment::timeMillis)
+                    .thenComparing(each -> each.name().id()));
+
+    void add(InstanceName name, long timeMillis) {
+        all.add(new Moment(name, timeMillis));
+    }
+
+    /** Returns whether it was there. */
+    boolean remove(InstanceName name, long timeMillis) {
+        return all.remove(new Moment(name, timeMillis));
+    }
+
+    /** Removes the oldest one of the service from this time on. Returns whether there was one. */
+    boolean takeFrom(ServiceName service, long timeMillis) {
+        return from(service, timeMillis).pollFirst() != null;
+    }
+
+    Optional<Moment> newest(ServiceName service) {
+        NavigableSet<Moment> own = from(service, Long.MIN_VALUE);
+        return own.isEmpty() ? Optional.empty() : Optional.of(own.last());
+    }
+
+    private NavigableSet<Moment> from(ServiceName service, long timeMillis) {
+        InstanceName first = new InstanceName(service, "");
+        return all.subSet(new Moment(first, timeMillis), true, new Moment(first, Long.MAX_VALUE), false);
+    }
+}

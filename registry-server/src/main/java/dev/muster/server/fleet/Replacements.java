@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.fleet;
+
+import dev.muster.core.catalog.SystemMetadata;
+import dev.muster.core.name.InstanceName;
+import dev.muster.v1.Event;
+import dev.muster.v1.EventType;
+import dev.muster.v1.Instance;
+import dev.muster.v1.Status;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Pairs instances that have left a service with new ones that serve in their place, one for one. A deployment can start the new one
+ * first, and a killed process expires only after its ttl, so both orders occur. Instances that deregister take part, because their
+ * successors must not settle the loss of another instance. Not thread-safe.
+ */
+final class Replacements {
+    /** How long a new instance waits for an old one to stop, and a deregistered one for its successor. */
+    private static final long WAIT_MILLIS = Duration.ofMinutes(10).toMillis();
+
+    /** Instances that have registered within this time may have been started together. */
+    private static final long SIBLING_MILLIS = Duration.ofMinutes(1).toMillis();
+
+    /** A life with the longest id, a service of its own, and a moment. */
+    private static final int LIFE_BYTES = 480;
+
+    private static final long NEVER = Long.MAX_VALUE;
+
+    /** The times of one registration. */
+    private static final class Life {
+        private final long registered;
+        private long stoppedServing = NEVER;
+        private long left = NEVER;
+        /** Its id is new, and it has not served yet. */
+        private boolean isNew;
+
+        Life(long registered) {
+            this.registered = registered;
+        }
+
+        /** When a successor can have registered at the earliest. One from the second half of a short life is no sibling. */
+        long successorsFrom() {
+            long stopped = Math.min(stoppedServing, left);
+            long afterSiblings = registered + 1 + Math.min(SIBLING_MILLIS, (left - registered) / 2);
+            return Math.max(Math.max(registered + 1, stopped - WAIT_MILLIS), Math.min(afterSiblings, stopped));
+        }
+    }
+
+    private final int capacity;
+    private final Losses losses;
+    /** The one that has changed last is last. */
+    private final Map<InstanceName, Life> lives = new LinkedHashMap<>();
+    /** New instances that have replaced none yet, by their registration. */
+    private final Moments spares = new Moments();
+    /** Deregistered instances without a successor. */
+    private final Moments vacancies = new Moments();
+
+    Replacements(int capacity, Losses losses) {
+        this.capacity = capacity;
+        this.losses = losses;
+    }
+
+    /**
+     * Applies a change of an instance, after the losses have done so. Returns the loss that it settles.
+     *
+     * @param wasMissed whether the instance had an open loss before
+     */
+    Optional<Loss> add(InstanceName name, Event event, long time, boolean wasMissed) {
+        Instance before = event.getPast().getInstance();
+        Life life = Objects.requireNonNullElseGet(lives.remove(name), () -> new Life(before.getRegisteredAtMillis()));
+        if (event.getType() == EventType.EVENT_TYPE_INSTANCE_REGISTERED) {
+            boolean returns = wasMissed || (life.left != NEVER && !life.isNew);
+            forget(name, life);
+            life = new Life(time);
+            life.isNew = event.getMayReplace() && !returns;
+        }
+        remember(name, life);
+        if (event.getStatus() == Transition.ABSENT) {
+            life.left = time;
+            return SystemMetadata.isCopy(before) && !losses.contains(name) ? Optional.empty() : left(name, life);
+        }
+        if (event.getStatus() == Status.STATUS_UP) {
+            life.stoppedServing = NEVER;
+            return life.isNew ? arrived(name, life) : Optional.empty();
+        }
+        if (before.getStatus() == Status.STATUS_UP) {
+            life.stoppedServing = time;
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Loss> left(InstanceName name, Life life) {
+        Optional<Loss> loss = losses.open(name);
+        if (loss.isEmpty() && life.isNew) {
+            return Optional.empty();
+        }
+        if (spares.takeFrom(name.service(), life.successorsFrom())) {
+            return loss.filter(each -> !each.isReported());
+        }
+        if (loss.isEmpty()) {
+            boolean wasSpare = spares.remove(name, life.registered) && life.left - life.registered <= WAIT_MILLIS;
+            if (!wasSpare) {
+                vacancies.add(name, life.left);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** A deregistration after the newest loss comes first. */
+    private Optional<Loss> arrived(InstanceName name, Life life) {
+        life.isNew = false;
+        Optional<Loss> loss = losses.newestReplaceable(name.service());
+        long from = Math.max(
+                life.registered - WAIT_MILLIS, loss.map(Loss::timeMillis).orElse(0L));
+        if (vacancies.takeFrom(name.service(), from)) {
+            return Optional.empty();
+        }
+        if (loss.isEmpty()) {
+            spares.add(name, life.registered);
+        }
+        return loss;
+    }
+
+    private void remember(InstanceName name, Life life) {
+        lives.put(name, life);
+        if (lives.size() > capacity) {
+            Map.Entry<InstanceName, Life> oldest = lives.entrySet().iterator().next();
+            forget(oldest.getKey(), oldest.getValue());
+        }
+    }
+
+    private void forget(InstanceName name, Life life) {
+        lives.remove(name);
+        spares.remove(name, life.registered);
+        vacancies.remove(name, life.left);
+    }
+
+    long heapBytes() {
+        return (long) LIFE_BYTES * lives.size();
+    }
+}
