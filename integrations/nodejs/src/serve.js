@@ -73,8 +73,8 @@ export async function serve(client, logger, ...[server, instance, options = {}])
     void primary?.greet(stopping.signal);
     while (!stopping.signal.aborted && (host.listens() || host.resumes)) {
       if (instance && !registration && host.listens()) {
-        const id = cluster.isWorker ? `${instance.id}-${process.pid}` : instance.id; // Equal ids fence each other.
-        registration = /** @type {Registration} */ (client.announce({ ...instance, id }, { ttl, drain }));
+        const own = cluster.isWorker ? ofWorker(instance) : instance;
+        registration = /** @type {Registration} */ (client.announce(own, { ttl, drain }));
         if (withdrawn) registration.succeed(withdrawn);
         registration.on('state', (state) => state === 'fenced' && stop());
       } else if (registration && !host.listens()) {
@@ -102,4 +102,14 @@ export async function serve(client, logger, ...[server, instance, options = {}])
   }
   if (registration?.state === 'fenced') throw registration.problem;
   signal?.throwIfAborted();
+}
+
+/**
+ * Equal ids fence each other, so a worker has its own. Maintenance finds it by the metadata.
+ * @template {{id: string, metadata?: Record<string, string>}} T
+ * @param {T} instance
+ */
+function ofWorker(instance) {
+  const metadata = { ...instance.metadata, 'muster.worker-of': instance.id };
+  return { ...instance, id: `${instance.id}-${process.pid}`, metadata };
 }

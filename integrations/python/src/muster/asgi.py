@@ -46,8 +46,9 @@ class Registered:
         **options: Any,
     ) -> None:
         self.app = app
+        of_worker = {**options, "metadata": {**(options.get("metadata") or {}), "muster.worker-of": id}}
         self._prepare: Callable[[str], Serving] = lambda suffix: Serving(
-            client or Client(), service, f"{id}{suffix}", endpoints, options
+            client or Client(), service, f"{id}{suffix}", endpoints, of_worker if suffix else options
         )
         self._serving: Serving | None = None
         self._end_filter: Callable[[], None] = lambda: None

@@ -36,5 +36,11 @@ public final class ReservedNames {
     /** What only Consul knows of an instance that one of its clients has registered. */
     public static final String CONSUL = METADATA_PREFIX + "consul";
 
+    /** The same for Eureka. */
+    public static final String EUREKA = METADATA_PREFIX + "eureka";
+
+    /** The id of a server whose worker processes register under ids of their own. Maintenance of that id covers them. */
+    public static final String WORKER_OF = METADATA_PREFIX + "worker-of";
+
     private ReservedNames() {}
 }

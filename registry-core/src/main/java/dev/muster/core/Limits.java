@@ -109,6 +109,15 @@ public final class Limits {
     /** Maximum number of hosts, services and instances with maintenance of their own. */
     public static final int MAX_MAINTENANCES = 10_000;
 
+    /** Maximum number of further names of a host in maintenance. */
+    public static final int MAX_ALIASES = 15;
+
+    /** Maximum number of serving instances that a start of maintenance can demand of each service. */
+    public static final int MAX_KEEP = 10_000;
+
+    /** Maximum number of services that a preview of maintenance names, and that a start exempts from its condition. */
+    public static final int MAX_NAMED_SERVICES = 100;
+
     /** Maximum length of the reason for maintenance. */
     public static final int MAX_REASON_CHARS = 256;
 

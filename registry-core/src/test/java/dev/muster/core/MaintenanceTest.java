@@ -229,6 +229,92 @@ final class MaintenanceTest {
                 .contains("entries that stay", "4096");
     }
 
+    @Test
+    void instanceThatOtherMaintenanceIsAboutToCoverDoesNotCount() {
+        for (int i = 0; i < MANY; i++) {
+            done("register a/i" + i + " host=h1:80");
+        }
+        done("register web/a host=h1:80");
+        done("register web/b host=h2:80");
+        done("maintain host=h1");
+
+        assertThat(instance("web", "a").serving()).isTrue();
+        assertThat(refusal("maintain host=h2 keep=1").getMessage())
+                .as("the second start is refused")
+                .contains("default/web with 0");
+    }
+
+    @Test
+    void heldSuspectedAndIdleInstancesDoNotCount() {
+        List<Long> sessions = new ArrayList<>();
+        for (int i = 0; i < 12; i++) {
+            done("open client");
+            sessions.add(state.revision());
+            done("register web/i" + i + " seq=1 session=" + state.revision() + " host=h" + i + ":80");
+        }
+        sessions.subList(0, 7).forEach(session -> done("expire " + session));
+        done("suspect " + sessions.get(7));
+        done("update web/i8 weight=0");
+
+        assertThat(state.leases().heldCount()).isPositive();
+        assertThat(refusal("maintain host=h9 keep=3").getMessage()).contains("default/web with 2");
+        done("maintain host=h9 keep=2");
+    }
+
+    @Test
+    void refusalNamesNoServiceThatTheCallerMayNotRead() {
+        done("register secret/a host=h:80");
+        done("role blind operate:*/*");
+        done("principal script blind");
+        done("token script t1");
+        done("principal anonymous");
+
+        assertThat(refusal("maintain host=h keep=1 as=script").getMessage())
+                .contains("may not read")
+                .doesNotContain("secret");
+    }
+
+    @Test
+    void namesOfAHostStayTogetherThroughARestartUpToALimit() throws IOException {
+        for (int i = 1; i <= Limits.MAX_ALIASES; i++) {
+            done("maintain host=h" + i + " aliases=h" + (i - 1));
+        }
+        restart();
+
+        assertThat(refusal("maintain host=further aliases=h0").getReason()).isEqualTo(Reason.REASON_INVALID);
+        done("end-maintenance host=h3");
+        finish();
+        assertThat(state.maintenance().isEmpty()).isTrue();
+    }
+
+    @Test
+    void maintenanceOfAnInstanceCoversItsWorkers() {
+        done("register web/a-7 meta.muster.worker-of=a");
+        assertThat(refusal("maintain service=web id=a keep=1").getReason()).isEqualTo(Reason.REASON_CONFLICT);
+        done("register web/a-1");
+
+        done("maintain service=web id=a keep=1");
+        done("register web/a-8 meta.muster.worker-of=a");
+        assertThat(serving()).isEqualTo(1);
+
+        done("end-maintenance service=web id=a");
+        assertThat(serving()).isEqualTo(3);
+    }
+
+    @Test
+    void statusThatMaintenanceShowsIsNotStoredByARegistration() {
+        done("register web/a");
+        done("register web/drained status=DRAINING");
+        done("maintain service=web");
+
+        done("register web/a version=2 status=DRAINING");
+        done("register web/drained version=2 status=DRAINING");
+        done("end-maintenance service=web");
+
+        assertThat(instance("web", "a").status()).isEqualTo(Status.STATUS_UP);
+        assertThat(instance("web", "drained").status()).isEqualTo(Status.STATUS_DRAINING);
+    }
+
     private int finish() {
         int steps = 0;
         for (; state.maintenance().firstPending() != null; steps++) {

@@ -81,6 +81,7 @@ import java.util.function.LongConsumer;
  *   append deployed release 7 about=web/a
  *   level 1                              barrier                   sweep
  *   maintain host=h1 reason=patch for=2h     end-maintenance service=team/web id=a     advance
+ *   maintain host=h1 aliases=a,b keep=2 may-empty=default/web confirmed
  *   update web/a remove=k,muster.check drain=true
  *   quota 1048576 source=OPERATOR        suspect 4            clear 4      namespace-quota test 65536
  *   keyspace invoice width=32 start=1 max=9   next invoice 5   return invoice 4 5   resume-keys invoice 100
@@ -235,6 +236,10 @@ public final class TranscriptLanguage {
             case "maintain" ->
                 command.setStartMaintenance(StartMaintenanceRequest.newBuilder()
                         .setScope(scope())
+                        .setKeep((int) number("keep", 0))
+                        .setConfirmed(words.remove("confirmed"))
+                        .addAllAliases(names("aliases"))
+                        .addAllMayEmpty(names("may-empty"))
                         .setReason(option("reason", ""))
                         .setDurationMillis(millis(option("for", "0s"))));
             case "end-maintenance" ->
@@ -245,6 +250,10 @@ public final class TranscriptLanguage {
         }
         stampAndSession(command);
         return command.build();
+    }
+
+    private List<String> names(String name) {
+        return options.containsKey(name) ? List.of(option(name, "").split(",", -1)) : List.of();
     }
 
     private MaintenanceScope scope() {

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.client.Change;
+import dev.muster.client.InstanceKey;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.InstanceUpdate;
+import dev.muster.client.MaintenanceScope;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceView;
@@ -279,6 +281,22 @@ final class ServersTest {
         Program tests = start(0, python, "-m unittest discover -k Gevent " + PYTHON + "/tests");
         tests.awaitSuccess();
         assertThat(tests.output()).contains("\nOK\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"node", DEBIAN})
+    void maintenanceOfAServerCoversItsWorkers(String runtime) {
+        Program server = runtime.equals(DEBIAN)
+                ? uvicorn(runtime, "orders:asgi --workers 2")
+                : start(port(), runtime, SOURCES + "/orders.mjs managed");
+        String id = awaitListed(server, 2).get(0).id().replaceFirst("-\\d+$", "");
+        MaintenanceScope scope = MaintenanceScope.instance(InstanceKey.of(service, id));
+
+        client.maintenance().start(scope, "");
+        assertThat(client.lookup(service).notServing()).isEqualTo(2);
+
+        client.maintenance().end(scope);
+        assertThat(client.lookup(service).instances()).hasSize(2);
     }
 
     private Program gunicorn(String python, String arguments) {

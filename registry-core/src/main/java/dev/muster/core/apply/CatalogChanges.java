@@ -118,6 +118,10 @@ final class CatalogChanges {
             KeeperEvents.instanceRegistered(draft, key, incarnation, lease, tombstone(service, key));
             return incarnation;
         }
+        if (lease == 0 && InstanceUpdates.echoesMaintenance(draft, current, instance.values())) {
+            normalized =
+                    Fingerprint.encode(InstanceUpdates.withOwnStatus(current, RequestedInstance.parse(normalized)));
+        }
         return request.getSupersedes() == current.incarnation()
                 ? registerAgain(draft, normalized, lease, current)
                 : registerNewIncarnation(draft, key, normalized, lease, current);
@@ -267,7 +271,8 @@ final class CatalogChanges {
             return 0;
         }
         UndoRecord undo = draft.undoRecord(key, current);
-        draft.catalog = draft.catalog.without(key, draft.nextRevision());
+        draft.catalog = draft.catalog.without(
+                key, draft.nextRevision(), InstanceUpdates.outlastsRemoval(draft, current, false));
         draft.emit(
                         EventType.EVENT_TYPE_INSTANCE_DEREGISTERED,
                         "deregistered",

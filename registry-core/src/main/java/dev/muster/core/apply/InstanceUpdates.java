@@ -2,6 +2,7 @@
 package dev.muster.core.apply;
 
 import dev.muster.core.catalog.InstanceRecord;
+import dev.muster.core.catalog.InstanceValues;
 import dev.muster.core.catalog.SystemMetadata;
 import dev.muster.core.lease.Lease;
 import dev.muster.core.maintenance.Coverage;
@@ -124,5 +125,37 @@ final class InstanceUpdates {
             next.remove(ReservedNames.CHECK_RESULT);
         }
         return next;
+    }
+
+    /** Whether a registration without a lease has the status that maintenance shows, and does not say what that hides. */
+    static boolean echoesMaintenance(Draft draft, InstanceRecord current, InstanceValues requested) {
+        return current.inMaintenance()
+                && current.lease() == 0
+                && requested.status() == Status.STATUS_DRAINING_VALUE
+                && !requested.hasOverrides()
+                && draft.rules().maintenance().hasGuards();
+    }
+
+    /** Replaces such an echo by the own status. The bridge for Consul, and a file for the weight 0, do mean to drain. */
+    static Instance withOwnStatus(InstanceRecord current, Instance requested) {
+        if (requested.containsMetadata(ReservedNames.CONSUL) || requested.containsMetadata(ReservedNames.ZERO_WEIGHT)) {
+            return requested;
+        }
+        LayeredInstance before = LayeredInstance.of(current);
+        LayeredInstance next = new LayeredInstance(requested);
+        keepStatus(next, before.ownStatus(), before.metadata().containsKey(ReservedNames.CHECK));
+        return requested.toBuilder().setStatus(next.ownStatus()).build();
+    }
+
+    /**
+     * Whether the tombstone keeps what others have set. A client of Eureka names no incarnation, so the kind of its removal decides: its
+     * drain outlasts a missed lease, and ends when it is cancelled.
+     */
+    static boolean outlastsRemoval(Draft draft, InstanceRecord removed, boolean hasExpired) {
+        boolean isDrainOfEureka = removed.status() == Status.STATUS_DRAINING
+                && draft.rules().maintenance().hasGuards()
+                && removed.toInstance().containsMetadata(ReservedNames.EUREKA)
+                && removed.storedStatus() == Status.STATUS_DRAINING;
+        return isDrainOfEureka ? hasExpired : removed.isOverridden();
     }
 }

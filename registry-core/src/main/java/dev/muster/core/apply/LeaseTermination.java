@@ -147,13 +147,14 @@ record LeaseTermination(
                 throw new IllegalStateException("instance " + key + " of lease " + lease + " is not listed");
             }
             UndoRecord undo = draft.undoRecord(key, instance);
-            draft.catalog = draft.catalog.without(key, draft.nextRevision());
+            boolean remembers = InstanceUpdates.outlastsRemoval(
+                    draft, instance, instanceEvent == EventType.EVENT_TYPE_INSTANCE_EXPIRED);
+            draft.catalog = draft.catalog.without(key, draft.nextRevision(), remembers);
             EventDraft event = draft.emit(instanceEvent, cause, key, instance.incarnation(), lease, undo)
                     .setSession(session);
             if (instanceEvent == EventType.EVENT_TYPE_INSTANCE_EXPIRED) {
                 // The keeper of a host is exempt, but its loss is planned too.
-                MaintenanceRecord planned =
-                        draft.maintenance.isEmpty() ? null : draft.maintenance.covering(key, instance.hosts());
+                MaintenanceRecord planned = draft.maintenance.isEmpty() ? null : draft.maintenance.around(instance);
                 event.setMaintenance(planned);
                 KeeperEvents.instanceExpired(draft, instance, cause, planned);
             }

@@ -3,7 +3,9 @@ package dev.muster.core.apply;
 
 import dev.muster.core.Limits;
 import dev.muster.core.Rejection;
+import dev.muster.core.maintenance.Extent;
 import dev.muster.core.maintenance.Scope;
+import dev.muster.core.validation.MaintenanceValidation;
 import dev.muster.internal.v1.AdvanceMaintenance;
 import dev.muster.internal.v1.MaintenanceEntry;
 import dev.muster.v1.EndMaintenanceRequest;
@@ -14,6 +16,7 @@ import dev.muster.v1.Reason;
 import dev.muster.v1.Result;
 import dev.muster.v1.StartMaintenanceRequest;
 import dev.muster.v1.StartMaintenanceResponse;
+import java.util.Objects;
 
 /**
  * Starts and ends maintenance. Stateless.
@@ -28,7 +31,28 @@ final class MaintenanceChanges {
 
     static CommandResult start(Draft draft, StartMaintenanceRequest request) {
         draft.rules().maintenance().start(request);
-        Scope scope = Scope.of(request.getScope());
+        Extent extent = draft.maintenance.extent(
+                Scope.of(request.getScope()),
+                request.getAliasesList(),
+                draft.rules().maintenance().hasGuards());
+        MaintenanceValidation.aliasCount(extent.scopes().size() - 1);
+        MaintenanceGuard.check(draft, extent, request);
+        MaintenanceEntry before = draft.maintenance.entry(extent.scope());
+        MaintenanceEntry entry = store(draft, extent, extent.scope(), request);
+        for (String alias : entry.getRecord().getAliasesList()) {
+            store(draft, extent, Scope.ofHost(alias), request);
+        }
+        if (!entry.equals(before)) {
+            MaintenanceSweep.step(draft, entry);
+        }
+        return CommandResult.of(Result.newBuilder()
+                .setStartMaintenance(StartMaintenanceResponse.newBuilder()
+                        .setHeader(draft.header())
+                        .setMaintenance(entry.getRecord()))
+                .build());
+    }
+
+    private static MaintenanceEntry store(Draft draft, Extent extent, Scope scope, StartMaintenanceRequest request) {
         MaintenanceEntry known = draft.maintenance.entry(scope);
         if (known == null && draft.maintenance.size() >= Limits.MAX_MAINTENANCES) {
             throw Rejection.limit(
@@ -48,32 +72,33 @@ final class MaintenanceChanges {
                 .setConfirmed(request.getConfirmed() || entry.getRecord().getConfirmed())
                 .setStartMillis(goesOn ? entry.getRecord().getStartMillis() : now)
                 .setEndMillis(request.getDurationMillis() == 0 ? 0 : now + request.getDurationMillis())
+                .setConfirmed(request.getConfirmed() || entry.getRecord().getConfirmed())
+                .addAllAliases(extent.aliasesOf(scope))
                 .build();
-        if (!record.equals(entry.getRecord())) {
-            draft.maintenance = draft.maintenance.with(entry.setRecord(record).build());
+        if (extent.withWorkers() && !entry.getCoversWorkers()) {
+            entry.setCoversWorkers(true).setPosition(BEFORE_ALL);
+        }
+        MaintenanceEntry next = entry.setRecord(record).build();
+        if (!next.equals(known)) {
+            draft.maintenance = draft.maintenance.with(next);
             String cause = "maintenance of " + scope + (goesOn ? " was changed" : " has started")
                     + (request.getReason().isEmpty() ? "" : ": " + request.getReason());
             draft.emit(EventType.EVENT_TYPE_MAINTENANCE_STARTED, cause).setMaintenance(record);
-            MaintenanceSweep.step(draft, entry.build());
         }
-        return CommandResult.of(Result.newBuilder()
-                .setStartMaintenance(StartMaintenanceResponse.newBuilder()
-                        .setHeader(draft.header())
-                        .setMaintenance(record))
-                .build());
+        return next;
     }
 
     static CommandResult end(Draft draft, EndMaintenanceRequest request) {
         draft.rules().maintenance().end(request);
         Scope scope = Scope.of(request.getScope());
         MaintenanceEntry known = draft.maintenance.entry(scope);
-        if (known == null) {
+        if (known == null && !draft.maintenance.isPending(scope)) {
             throw Rejection.of(
                     Reason.REASON_NOT_FOUND,
                     "there is no maintenance of " + scope
                             + " (expected: the scope with which it was started; see the list of maintenance)");
         }
-        if (!known.getEnded()) {
+        if (known != null && !known.getEnded()) {
             MaintenanceSweep.step(draft, end(draft, known.getRecord(), ""));
         }
         return draft.response(Result.END_MAINTENANCE_FIELD_NUMBER);
@@ -91,17 +116,23 @@ final class MaintenanceChanges {
         return CommandResult.EMPTY;
     }
 
+    /** Ends it for all names of its host, and returns the entry of this record. */
     private static MaintenanceEntry end(Draft draft, MaintenanceRecord record, String why) {
-        MaintenanceEntry ended = MaintenanceEntry.newBuilder()
-                .setRecord(record)
+        MaintenanceEntry ended = endOne(draft, Scope.of(record.getScope()), why);
+        for (String alias : record.getAliasesList()) {
+            endOne(draft, Scope.ofHost(alias), why);
+        }
+        return ended;
+    }
+
+    private static MaintenanceEntry endOne(Draft draft, Scope scope, String why) {
+        MaintenanceEntry ended = Objects.requireNonNull(draft.maintenance.entry(scope)).toBuilder()
                 .setEnded(true)
                 .setPosition(BEFORE_ALL)
                 .build();
         draft.maintenance = draft.maintenance.with(ended);
-        draft.emit(
-                        EventType.EVENT_TYPE_MAINTENANCE_ENDED,
-                        "maintenance of " + Scope.of(record.getScope()) + " has ended" + why)
-                .setMaintenance(record);
+        draft.emit(EventType.EVENT_TYPE_MAINTENANCE_ENDED, "maintenance of " + scope + " has ended" + why)
+                .setMaintenance(ended.getRecord());
         return ended;
     }
 }

@@ -4,9 +4,11 @@ package dev.muster.core.apply;
 import dev.muster.core.Limits;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.maintenance.Coverage;
+import dev.muster.core.maintenance.Extent;
 import dev.muster.core.maintenance.Scope;
 import dev.muster.core.name.InstanceName;
 import dev.muster.internal.v1.MaintenanceEntry;
+import java.util.List;
 
 /**
  * Carries the start or the end of maintenance to the registered instances, a limited number in each command. The stored instance is what
@@ -18,6 +20,7 @@ import dev.muster.internal.v1.MaintenanceEntry;
 final class MaintenanceSweep {
     private final Draft draft;
     private final Scope scope;
+    private final Extent extent;
     private final String cause;
     private InstanceName position;
     private int examined;
@@ -26,6 +29,7 @@ final class MaintenanceSweep {
     private MaintenanceSweep(Draft draft, MaintenanceEntry entry) {
         this.draft = draft;
         this.scope = Scope.of(entry.getRecord().getScope());
+        this.extent = Extent.of(scope, List.of(), entry.getCoversWorkers());
         this.cause = "maintenance of " + scope + (entry.getEnded() ? " has ended" : " has started");
         this.position = entry.getPosition().getId().isEmpty() ? Coverage.START : InstanceName.of(entry.getPosition());
     }
@@ -34,7 +38,8 @@ final class MaintenanceSweep {
     static void step(Draft draft, MaintenanceEntry entry) {
         if (entry.hasPosition()) {
             MaintenanceSweep sweep = new MaintenanceSweep(draft, entry);
-            boolean done = Coverage.visit(draft.catalog, sweep.scope, sweep.position, sweep::visit);
+            Scope searched = entry.getCoversWorkers() ? new Scope("", sweep.scope.service(), "") : sweep.scope;
+            boolean done = Coverage.visit(draft.catalog, searched, sweep.position, sweep::visit);
             MaintenanceEntry.Builder next = entry.toBuilder();
             draft.maintenance = draft.maintenance.with(
                     (done ? next.clearPosition() : next.setPosition(sweep.position.toProto())).build());
@@ -45,8 +50,7 @@ final class MaintenanceSweep {
 
     private boolean visit(InstanceRecord instance) {
         position = instance.key();
-        if (Coverage.covers(scope, instance)
-                && instance.inMaintenance() == (draft.maintenance.covering(instance) == null)) {
+        if (extent.covers(instance) && instance.inMaintenance() == (draft.maintenance.covering(instance) == null)) {
             CatalogChanges.replace(draft, instance, LayeredInstance.of(instance), cause);
             changed++;
         }

@@ -221,21 +221,28 @@ public final class Catalog {
 
     /** Removes the instance, which must exist, and adds its tombstone with the given revision. */
     public Catalog without(InstanceName key, long revision) {
+        InstanceRecord removed = instance(key);
+        return without(key, revision, removed != null && removed.isOverridden());
+    }
+
+    /** The same, and says whether the tombstone remembers the whole instance. */
+    public Catalog without(InstanceName key, long revision, boolean remembers) {
         ServiceEntry before = serviceOrEmpty(key.service());
         InstanceRecord removed = before.instance(key.id());
         if (removed == null) {
             throw new IllegalStateException("no instance " + key + " to remove");
         }
         Removal removal = new Removal(revision, before.key(key.id()));
+        Tombstone tombstone = Tombstone.of(removed, revision, remembers);
         return with(
                 before,
-                before.without(removed, revision),
+                before.without(removed, tombstone),
                 byLease.without(removed),
                 suspects.without(removed),
                 removals.put(removal, removal),
                 instanceCount - 1,
                 instanceSum - removed.fingerprint(),
-                tombstoneSum + before.fingerprint(Tombstone.of(removed, revision)));
+                tombstoneSum + before.fingerprint(tombstone));
     }
 
     /** Adds the tombstone of an instance that does not exist. */

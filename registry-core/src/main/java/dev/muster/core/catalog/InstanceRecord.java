@@ -102,7 +102,7 @@ public final class InstanceRecord {
     }
 
     /** Reads the instance from the offset to the end of the array. */
-    private static InstanceRecord read(InstanceName key, byte[] bytes, int from, @Nullable InstanceRecord similar) {
+    static InstanceRecord read(InstanceName key, byte[] bytes, int from, @Nullable InstanceRecord similar) {
         try {
             InstanceFields fields = InstanceFields.of(bytes, from, bytes.length);
             return similar != null && fields.hasCommon(similar.common)

@@ -289,13 +289,12 @@ public final class ServiceEntry {
                 instance);
     }
 
-    ServiceEntry without(InstanceRecord instance, long revision) {
-        Tombstone tombstone = Tombstone.of(instance, revision);
+    ServiceEntry without(InstanceRecord instance, Tombstone tombstone) {
         OrderedMap<String, InstanceRecord> others = instances.remove(instance.id());
         ServiceEntry rest = new ServiceEntry(
                 name,
                 nameFingerprint,
-                revision,
+                tombstone.revision(),
                 others,
                 tombstones,
                 removals,

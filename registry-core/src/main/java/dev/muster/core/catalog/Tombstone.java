@@ -3,6 +3,8 @@ package dev.muster.core.catalog;
 
 import com.google.protobuf.ByteString;
 import dev.muster.core.collect.HeapBytes;
+import dev.muster.core.name.InstanceName;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers a removed instance. It fences older processes of the same key, and a resumed watch reports the removal.
@@ -14,12 +16,14 @@ import dev.muster.core.collect.HeapBytes;
  * @param overridden the encoded instance if others had set values of it, which its process gets again; otherwise empty
  */
 public record Tombstone(String id, long incarnation, long revision, ByteString overridden) {
-    static Tombstone of(InstanceRecord removed, long revision) {
+    static Tombstone of(InstanceRecord removed, long revision, boolean remembers) {
         return new Tombstone(
-                removed.id(),
-                removed.incarnation(),
-                revision,
-                removed.isOverridden() ? removed.encoded() : ByteString.EMPTY);
+                removed.id(), removed.incarnation(), revision, remembers ? removed.encoded() : ByteString.EMPTY);
+    }
+
+    /** Returns {@link #overridden} as the instance with this key; null if it is empty. */
+    public @Nullable InstanceRecord remembered(InstanceName key) {
+        return overridden.isEmpty() ? null : InstanceRecord.read(key, overridden.toByteArray(), 0, null);
     }
 
     /** The heap that the tombstone takes. It is in three maps, two of which have a {@link Removal} with its own key. */

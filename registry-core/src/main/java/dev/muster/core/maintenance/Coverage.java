@@ -5,7 +5,6 @@ import dev.muster.core.catalog.Catalog;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.catalog.SystemMetadata;
-import dev.muster.core.name.HostNames;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.reserved.ReservedNames;
@@ -20,7 +19,17 @@ public final class Coverage {
 
     private static final byte[] OWNER = ReservedNames.OWNER.getBytes(StandardCharsets.UTF_8);
 
+    private static final byte[] WORKER_OF = ReservedNames.WORKER_OF.getBytes(StandardCharsets.UTF_8);
+
     private Coverage() {}
+
+    /** Returns the id of the server whose worker the instance is; for any other instance its own id. */
+    public static String serverId(InstanceRecord instance) {
+        String named = instance.mentions(WORKER_OF)
+                ? instance.toInstance().getMetadataOrDefault(ReservedNames.WORKER_OF, "")
+                : "";
+        return named.isEmpty() ? instance.id() : named;
+    }
 
     /** Keepers, checkers and locks have to work during maintenance. */
     public static boolean isExempt(String namespace) {
@@ -31,20 +40,6 @@ public final class Coverage {
     public static boolean isExempt(InstanceRecord instance) {
         return isExempt(instance.service().namespace())
                 || (instance.mentions(OWNER) && SystemMetadata.isCopy(instance.toInstance()));
-    }
-
-    /** Whether the scope covers one of its {@link #visit candidates}. */
-    public static boolean covers(Scope scope, InstanceRecord candidate) {
-        return (!scope.isHost() || isAt(scope.host(), candidate)) && !isExempt(candidate);
-    }
-
-    private static boolean isAt(String host, InstanceRecord instance) {
-        for (String own : instance.hosts()) {
-            if (HostNames.canonical(own).equals(host)) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /**

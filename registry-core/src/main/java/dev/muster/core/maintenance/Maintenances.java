@@ -9,6 +9,7 @@ import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.internal.v1.MaintenanceEntry;
 import dev.muster.v1.MaintenanceRecord;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,11 +20,16 @@ import org.jspecify.annotations.Nullable;
 public final class Maintenances {
     public static final int FEATURE_LEVEL = 5;
 
+    /** The level of conditions, aliases and the coverage of workers. */
+    public static final int GUARDS_FEATURE_LEVEL = 6;
+
     private static final Maintenances EMPTY =
             new Maintenances(OrderedMap.empty(), OrderedMap.empty(), OrderedMap.empty(), 0, 0);
 
     /** The messages of an entry with their strings, and its keys and entries in the three maps. */
     private static final int ENTRY_BYTES = 1_024;
+
+    private static final int ALIAS_BYTES = 56;
 
     private record End(long millis, Scope scope) implements Comparable<End> {
         @Override
@@ -89,8 +95,33 @@ public final class Maintenances {
 
     /** Returns the narrowest maintenance that covers the instance. */
     public @Nullable MaintenanceRecord covering(InstanceRecord instance) {
-        MaintenanceRecord found = isEmpty() ? null : covering(instance.key(), instance.hosts());
+        MaintenanceRecord found = isEmpty() ? null : around(instance);
         return found == null || Coverage.isExempt(instance) ? null : found;
+    }
+
+    /** Like {@link #covering(InstanceRecord)}, even if the instance is exempt. */
+    public @Nullable MaintenanceRecord around(InstanceRecord instance) {
+        MaintenanceRecord ofServer = ofServer(instance);
+        return ofServer == null ? covering(instance.key(), instance.hosts()) : ofServer;
+    }
+
+    /** Returns the maintenance that covers the instance as a worker of a server with another id. */
+    public @Nullable MaintenanceRecord ofServer(InstanceRecord worker) {
+        String id = Coverage.serverId(worker);
+        MaintenanceEntry entry = id.equals(worker.id()) ? null : entries.get(new Scope("", worker.service(), id));
+        return entry == null || entry.getEnded() || !entry.getCoversWorkers() ? null : entry.getRecord();
+    }
+
+    /** Returns what a start would cover. Names that were started together stay together. */
+    public Extent extent(Scope scope, List<String> aliases, boolean withWorkers) {
+        List<String> all = new ArrayList<>(aliases);
+        for (Scope named : Extent.of(scope, aliases, withWorkers).scopes()) {
+            MaintenanceRecord running = of(named);
+            if (running != null) {
+                all.addAll(running.getAliasesList());
+            }
+        }
+        return Extent.of(scope, all, withWorkers);
     }
 
     /** Returns the narrowest maintenance of an instance with endpoints at these hosts, even if the instance is exempt. */
@@ -104,7 +135,13 @@ public final class Maintenances {
         return null;
     }
 
+    /** Whether the entry of this scope is pending, or that of another name of its host. */
     public boolean isPending(Scope scope) {
+        for (MaintenanceEntry entry : pending.values()) {
+            if (entry.getRecord().getAliasesList().contains(scope.host())) {
+                return true;
+            }
+        }
         return pending.contains(scope);
     }
 
@@ -154,7 +191,9 @@ public final class Maintenances {
     }
 
     private static int heapBytes(MaintenanceEntry entry) {
-        return ENTRY_BYTES + 2 * HeapBytes.bytes(entry.getSerializedSize());
+        return ENTRY_BYTES
+                + ALIAS_BYTES * entry.getRecord().getAliasesCount()
+                + 2 * HeapBytes.bytes(entry.getSerializedSize());
     }
 
     public long heapBytes() {

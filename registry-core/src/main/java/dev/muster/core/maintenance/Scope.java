@@ -29,7 +29,7 @@ public record Scope(String host, ServiceName service, String id) implements Comp
                 : ofHost(scope.getHost());
     }
 
-    static Scope ofHost(String host) {
+    public static Scope ofHost(String host) {
         return new Scope(HostNames.canonical(host), NO_SERVICE, "");
     }
 

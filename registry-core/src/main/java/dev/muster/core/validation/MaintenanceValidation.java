@@ -10,6 +10,7 @@ import dev.muster.v1.ListMaintenanceRequest;
 import dev.muster.v1.MaintenanceScope;
 import dev.muster.v1.PreviewMaintenanceRequest;
 import dev.muster.v1.StartMaintenanceRequest;
+import java.util.List;
 
 /** Validates requests about maintenance, except for page tokens; see {@link Validation}. Immutable, thus thread-safe. */
 public final class MaintenanceValidation {
@@ -19,10 +20,21 @@ public final class MaintenanceValidation {
         this.rules = rules;
     }
 
+    /** Whether the rules of {@link Maintenances#GUARDS_FEATURE_LEVEL} apply. */
+    public boolean hasGuards() {
+        return rules.hasLevel(Maintenances.GUARDS_FEATURE_LEVEL);
+    }
+
     public void start(StartMaintenanceRequest request) {
         rules.requireLevel(Maintenances.FEATURE_LEVEL, "maintenance");
+        if (!hasGuards()) {
+            rules.rejectFieldsAbove(StartMaintenanceRequest.DURATION_MILLIS_FIELD_NUMBER, request, "start_maintenance");
+        }
         rules.rejectUnknownFields(request, "start_maintenance");
         scope(request.getScope());
+        aliases(request.getScope(), request.getAliasesList());
+        keep(request.getKeep());
+        mayEmpty(request.getMayEmptyList());
         TextRules.checkText("reason", request.getReason(), Limits.MAX_REASON_CHARS);
         long millis = request.getDurationMillis();
         if (millis != 0 && (millis < Limits.MIN_MAINTENANCE_MILLIS || millis > Limits.MAX_MAINTENANCE_MILLIS)) {
@@ -47,7 +59,44 @@ public final class MaintenanceValidation {
 
     public void preview(PreviewMaintenanceRequest request) {
         scope(request.getScope());
+        aliases(request.getScope(), request.getAliasesList());
+        keep(request.getKeep());
         Validation.read(request.getRead());
+    }
+
+    public static void aliasCount(int count) {
+        if (count > Limits.MAX_ALIASES) {
+            throw Rejection.invalid("aliases", count, "at most " + Limits.MAX_ALIASES + " further names of one host");
+        }
+    }
+
+    private void aliases(MaintenanceScope scope, List<String> aliases) {
+        aliasCount(aliases.size());
+        for (String alias : aliases) {
+            if (scope.getHost().isEmpty()) {
+                throw Rejection.invalid("aliases", alias, "none, since only a host has further names");
+            }
+            rules.host("aliases", alias);
+        }
+    }
+
+    private static void keep(int keep) {
+        if (keep < 0 || keep > Limits.MAX_KEEP) {
+            throw Rejection.invalid("keep", Integer.toUnsignedLong(keep), "at most " + Limits.MAX_KEEP);
+        }
+    }
+
+    private void mayEmpty(List<String> services) {
+        if (services.size() > Limits.MAX_NAMED_SERVICES) {
+            throw Rejection.invalid("may_empty", services.size(), "at most " + Limits.MAX_NAMED_SERVICES + " services");
+        }
+        for (String service : services) {
+            int slash = service.indexOf('/');
+            if (slash < 1) {
+                throw Rejection.invalid("may_empty", service, "namespace/service");
+            }
+            rules.service(service.substring(0, slash), service.substring(slash + 1));
+        }
     }
 
     private void scope(MaintenanceScope scope) {

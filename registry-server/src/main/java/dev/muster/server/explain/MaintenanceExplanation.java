@@ -2,10 +2,10 @@
 package dev.muster.server.explain;
 
 import dev.muster.core.catalog.Catalog;
+import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.maintenance.Maintenances;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
-import dev.muster.v1.Endpoint;
 import dev.muster.v1.Explanation;
 import dev.muster.v1.MaintenanceRecord;
 import dev.muster.v1.MaintenanceScope;
@@ -37,11 +37,7 @@ record MaintenanceExplanation(Catalog catalog, Maintenances known, ServiceName s
     }
 
     private @Nullable MaintenanceRecord covering(Explanation explanation) {
-        return known.covering(
-                name(explanation),
-                explanation.getInstance().getEndpointsList().stream()
-                        .map(Endpoint::getHost)
-                        .toList());
+        return known.around(InstanceRecord.of(name(explanation), explanation.getInstance()));
     }
 
     /** The record is null if it is not known any more. */

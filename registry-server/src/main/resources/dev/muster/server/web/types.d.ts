@@ -20,7 +20,7 @@ export type Instance = Key & {
   overrides?: { maintenance: boolean; drainedBy?: string; ownStatus?: string };
 };
 export type Scope = Partial<Key & { host: string }>;
-export type Maintenance = Scope & { reason: string; actor: string; start: string; end?: string };
+export type Maintenance = Scope & { reason: string; actor: string; start: string; end?: string; aliases?: string[] };
 export type LogEvent = Key & {
   sequence: number;
   revision: number;

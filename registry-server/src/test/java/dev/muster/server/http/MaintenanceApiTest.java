@@ -169,6 +169,60 @@ final class MaintenanceApiTest {
                 .containsOnly("team");
     }
 
+    @Test
+    void conditionAndAliasesAreFieldsOfTheStart() {
+        register("orders/a", "10.0.0.1", "");
+        send(
+                "POST",
+                "/eureka/apps/ORDERS",
+                EUREKA.formatted("UP").replace("'hostName':'10.0.0.1'", "'hostName':'Web1'"));
+        assertThat(get("/v1/maintenance/preview?host=10.0.0.1").toString()).contains(json("'otherNames':['web1']"));
+        assertThat(get("/v1/maintenance/preview?host=web1&keep=2").toString())
+                .contains(json("'tooSmall':['default/orders'],'otherNames':['10.0.0.1']"));
+        String both = "{'host':'web1','aliases':['10.0.0.1'],'keep':1";
+
+        assertThat(port.status("POST", "/v1/maintenance/start", json(both + "}")))
+                .isEqualTo(409);
+        send("POST", "/v1/maintenance/start", both + ",'mayEmpty':['default/orders'],'confirmed':true}");
+        assertThat(serving("orders")).isZero();
+
+        send("POST", "/v1/maintenance/start", HOST);
+        assertThat(get("/v1/maintenance").toString()).contains(json("'confirmed':true,'aliases':['web1']"));
+        send("POST", "/v1/maintenance/end", END);
+        assertThat(serving("orders")).isEqualTo(2);
+    }
+
+    @Test
+    void instanceThatIsPutBackDuringMaintenanceServesAfterIt() {
+        register("db/a", "10.0.0.1", "");
+        send("POST", "/v1/maintenance/start", HOST);
+
+        send("PUT", "/v1/services/db/a", get("/v1/services/db/a").toString());
+        register("db/a", "10.0.0.1", ",'version':'2','status':'draining'");
+        send("POST", "/v1/maintenance/end", END);
+
+        assertThat(serving("db")).isEqualTo(1);
+    }
+
+    @Test
+    void overrideOfEurekaOutlastsAMissedLeaseButNotACancellation() {
+        String registration = EUREKA.formatted("UP");
+        send("POST", "/eureka/apps/ORDERS", registration);
+        send("PUT", "/eureka/apps/ORDERS/e/status?value=OUT_OF_SERVICE", "");
+        send("POST", "/eureka/apps/ORDERS", registration.replace("'port'", "'leaseInfo':{'durationInSecs':1},'port'"));
+        await().until(() -> port.status("GET", "/v1/services/orders/e", "") == 404);
+
+        send("POST", "/eureka/apps/ORDERS", registration);
+        assertThat(serving("orders")).isZero();
+
+        send("DELETE", "/eureka/apps/ORDERS/e/status", "");
+        assertThat(serving("orders")).isEqualTo(1);
+        send("PUT", "/eureka/apps/ORDERS/e/status?value=OUT_OF_SERVICE", "");
+        send("DELETE", "/eureka/apps/ORDERS/e", "");
+        send("POST", "/eureka/apps/ORDERS", registration);
+        assertThat(serving("orders")).isEqualTo(1);
+    }
+
     private void register(String instance, String host, String fields) {
         send("PUT", "/v1/services/" + instance, "{" + endpoints(host) + fields + "}");
     }

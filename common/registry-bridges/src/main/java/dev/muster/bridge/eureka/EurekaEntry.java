@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param override the status that an operator set instead; UNKNOWN for none
  */
 record EurekaEntry(EurekaStatus reported, EurekaStatus override, EurekaFields fields) {
-    static final String METADATA_NAME = ReservedNames.METADATA_PREFIX + "eureka";
+    static final String METADATA_NAME = ReservedNames.EUREKA;
 
     private static final String REPORTED = "reported";
     private static final String OVERRIDE = "override";

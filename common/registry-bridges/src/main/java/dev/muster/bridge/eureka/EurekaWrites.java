@@ -7,6 +7,9 @@ import dev.muster.bridge.Instances;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceRecord;
+import dev.muster.core.catalog.ServiceEntry;
+import dev.muster.core.catalog.Tombstone;
+import dev.muster.core.maintenance.Maintenances;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.v1.DeregisterRequest;
@@ -57,7 +60,11 @@ final class EurekaWrites {
                 .thenCompose(granted -> caller.stateAt(granted.getHeader().getRevision())
                         .thenCompose(state -> find(state, name)
                                 .map(before -> replace(before, posted, granted.getLease()))
-                                .orElseGet(() -> register(first, granted.getLease()))));
+                                .orElseGet(() -> register(
+                                        wasOutOfService(state, name)
+                                                ? EurekaInstance.read(name, posted, EurekaStatus.OUT_OF_SERVICE)
+                                                : first,
+                                        granted.getLease()))));
     }
 
     private CompletableFuture<RegisterResponse> replace(Registered before, PostedFields posted, long lease) {
@@ -199,6 +206,18 @@ final class EurekaWrites {
     /** A client that may not change an instance must not learn whether it exists. */
     private void authorize(InstanceName name) {
         caller.authorize(UpdateRequest.newBuilder().setKey(name.toProto()).build());
+    }
+
+    /** Whether an operator had taken the instance out of service when it missed its lease. */
+    private static boolean wasOutOfService(RegistryState state, InstanceName name) {
+        ServiceEntry service = state.catalog().service(name.service());
+        Tombstone removed = service == null ? null : service.tombstone(name.id());
+        InstanceRecord last = removed == null ? null : removed.remembered(name);
+        return last != null
+                && state.featureLevel() >= Maintenances.GUARDS_FEATURE_LEVEL
+                && EurekaEntry.of(last.withoutMaintenance())
+                        .filter(entry -> entry.override() == EurekaStatus.OUT_OF_SERVICE)
+                        .isPresent();
     }
 
     private static Registered known(RegistryState state, InstanceName name) {

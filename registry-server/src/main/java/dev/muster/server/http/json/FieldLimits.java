@@ -35,6 +35,8 @@ final class FieldLimits {
             entry("muster.v1.UpdateRequest.metadata", Map.of("maxProperties", Limits.MAX_METADATA_ENTRIES)),
             entry("muster.v1.UpdateRequest.remove_metadata", Map.of("maxItems", Limits.MAX_METADATA_ENTRIES)),
             entry("muster.v1.ListMaintenanceRequest.page_size", range(0, Limits.MAX_PAGE_SIZE)),
+            entry("muster.v1.StartMaintenanceRequest.keep", range(0, Limits.MAX_KEEP)),
+            entry("muster.v1.PreviewMaintenanceRequest.keep", range(0, Limits.MAX_KEEP)),
             entry("muster.v1.Endpoint.port", range(1, Limits.MAX_PORT)),
             entry("muster.v1.BatchRequest.changes", Map.of("minItems", 1, "maxItems", Limits.MAX_BATCH_CHANGES)),
             entry("muster.v1.KeepAliveRequest.leases", Map.of("maxItems", Limits.MAX_LEASES_PER_KEEP_ALIVE)),

@@ -13,7 +13,10 @@ import dev.muster.server.rpc.access.Visibility;
 import dev.muster.v1.ListMaintenanceRequest;
 import dev.muster.v1.ListMaintenanceResponse;
 import dev.muster.v1.ListedMaintenance;
+import dev.muster.v1.MaintenanceRecord;
 import dev.muster.v1.Permission;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -80,9 +83,13 @@ final class MaintenancePages {
             if (service.serving() < service.size() && visibility.includes(service)) {
                 for (InstanceRecord instance : service.unordered()) {
                     if (instance.inMaintenance()) {
-                        Scope.around(instance.key(), instance.hosts())
-                                .forEach(scope -> listed.computeIfPresent(
-                                        scope, (same, entry) -> entry.setInstances(entry.getInstances() + 1)));
+                        List<Scope> scopes = new ArrayList<>(Scope.around(instance.key(), instance.hosts()));
+                        MaintenanceRecord ofServer = state.maintenance().ofServer(instance);
+                        if (ofServer != null) {
+                            scopes.add(Scope.of(ofServer.getScope()));
+                        }
+                        scopes.forEach(scope -> listed.computeIfPresent(
+                                scope, (same, entry) -> entry.setInstances(entry.getInstances() + 1)));
                     }
                 }
             }

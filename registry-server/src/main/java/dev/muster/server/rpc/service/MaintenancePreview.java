@@ -1,53 +1,99 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc.service;
 
-import dev.muster.core.catalog.Catalog;
+import com.google.common.collect.Iterables;
+import dev.muster.core.Limits;
+import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
-import dev.muster.core.maintenance.Coverage;
+import dev.muster.core.event.EventRing;
+import dev.muster.core.maintenance.Extent;
+import dev.muster.core.maintenance.Headroom;
+import dev.muster.core.maintenance.Maintenances;
 import dev.muster.core.maintenance.Scope;
 import dev.muster.server.rpc.access.Visibility;
+import dev.muster.v1.Event;
+import dev.muster.v1.PreviewMaintenanceRequest;
 import dev.muster.v1.PreviewMaintenanceResponse;
+import java.time.Duration;
 
-/** Finds out what maintenance would cover, and which services would have no instance left. Stateless. */
+/** Finds out what maintenance would cover, and which services would keep too few instances. Used for one request. Not thread-safe. */
 final class MaintenancePreview {
-    private static final int MAX_NAMES = 100;
 
-    private MaintenancePreview() {}
+    /** An instance that was removed within this time may be restarting. */
+    private static final Duration RESTART_TIME = Duration.ofHours(1);
 
-    static PreviewMaintenanceResponse.Builder of(Catalog catalog, Scope scope, Visibility visibility) {
-        PreviewMaintenanceResponse.Builder preview = PreviewMaintenanceResponse.newBuilder();
-        for (ServiceEntry service : catalog.services()) {
-            if ((scope.isHost() || scope.service().equals(service.name())) && visibility.includes(service)) {
-                add(service, scope, preview);
-            }
-        }
-        return preview;
+    private final PreviewMaintenanceResponse.Builder preview = PreviewMaintenanceResponse.newBuilder();
+    private final Extent extent;
+    private final Headroom headroom;
+    private final ReportedNames names;
+    private final long restartsAfter;
+
+    private MaintenancePreview(RegistryState state, PreviewMaintenanceRequest request) {
+        extent = state.maintenance()
+                .extent(
+                        Scope.of(request.getScope()),
+                        request.getAliasesList(),
+                        state.featureLevel() >= Maintenances.GUARDS_FEATURE_LEVEL);
+        headroom = new Headroom(state.leases(), state.maintenance(), extent, Math.max(1, request.getKeep()));
+        names = new ReportedNames(extent.hosts());
+        // A tombstone has no host, so each one may belong to running maintenance.
+        restartsAfter = state.maintenance().isEmpty()
+                ? revisionBefore(state.events(), state.clockMillis() - RESTART_TIME.toMillis())
+                : 0;
     }
 
-    private static void add(ServiceEntry service, Scope scope, PreviewMaintenanceResponse.Builder preview) {
-        int covered = 0;
-        boolean losesCalls = false;
-        boolean keepsCalls = false;
-        for (InstanceRecord instance : service.unordered()) {
-            if ((scope.id().isEmpty() || scope.id().equals(instance.id())) && Coverage.covers(scope, instance)) {
-                covered++;
-                losesCalls = losesCalls || getsCalls(instance);
-            } else {
-                keepsCalls = keepsCalls || getsCalls(instance);
+    static PreviewMaintenanceResponse.Builder of(
+            RegistryState state, PreviewMaintenanceRequest request, Visibility visibility) {
+        MaintenancePreview found = new MaintenancePreview(state, request);
+        for (ServiceEntry service : found.extent.services(state.catalog())) {
+            if (visibility.includes(service)) {
+                found.add(service);
             }
+        }
+        return found.preview.addAllOtherNames(found.names.others());
+    }
+
+    private void add(ServiceEntry service) {
+        int covered = 0;
+        for (InstanceRecord instance : service.unordered()) {
+            covered += extent.covers(instance) ? 1 : 0;
+            names.add(instance);
         }
         preview.setInstances(preview.getInstances() + covered)
                 .setServices(preview.getServices() + Math.min(covered, 1));
-        if (losesCalls && !keepsCalls) {
+        if (covered > 0 && headroom.isLacking(service)) {
             preview.setEmptiedTotal(preview.getEmptiedTotal() + 1);
-            if (preview.getEmptiedCount() < MAX_NAMES) {
+            if (preview.getEmptiedCount() < Limits.MAX_NAMED_SERVICES) {
                 preview.addEmptied(service.name().toString());
+            }
+            if (preview.getTooSmallCount() < Limits.MAX_NAMED_SERVICES
+                    && service.size() - covered + mayReturn(service) < headroom.keep()) {
+                preview.addTooSmall(service.name().toString());
             }
         }
     }
 
-    private static boolean getsCalls(InstanceRecord instance) {
-        return instance.serving() && instance.toInstance().getWeight() > 0;
+    private int mayReturn(ServiceEntry service) {
+        boolean coversAll = !extent.scope().isHost() && extent.scope().id().isEmpty();
+        return coversAll ? 0 : Iterables.size(Iterables.limit(service.removedSince(restartsAfter), headroom.keep()));
+    }
+
+    /** Returns the revision of the last retained event before this time, or 0. */
+    private static long revisionBefore(EventRing events, long millis) {
+        long revision = 0;
+        long low = events.firstSequence();
+        long high = events.lastSequence();
+        while (low <= high) {
+            long middle = (low + high) >>> 1;
+            Event event = events.from(middle).iterator().next().toEvent();
+            if (event.getTimeMillis() < millis) {
+                revision = event.getRevision();
+                low = middle + 1;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return revision;
     }
 }

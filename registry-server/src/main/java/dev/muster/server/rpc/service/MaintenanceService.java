@@ -90,7 +90,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
             Caller caller = Caller.current();
             return search(request.getRead(), (state, header) -> {
                 AccessGate.check(state.access(), caller.identity(), request);
-                return MaintenancePreview.of(state.catalog(), Scope.of(request.getScope()), reads.visibility(caller))
+                return MaintenancePreview.of(state, request, reads.visibility(caller))
                         .setHeader(header)
                         .build();
             });

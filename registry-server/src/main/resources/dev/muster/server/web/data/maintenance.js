@@ -6,15 +6,20 @@ import { read, write } from './api.js';
 
 export const MAINTENANCE_LEVEL = 5;
 
+/** The level of conditions and aliases. */
+export const GUARDS_LEVEL = 6;
+
 /** @type {(pageSize: number) => Promise<{entries: {maintenance: Maintenance, instances: number, mayChange: boolean}[], nextPageToken: string}>} */
 export const listMaintenance = (pageSize) => read('v1/maintenance', { pageSize });
 
-/** @type {(scope: Scope) => Promise<{instances: number, services: number, emptied: string[], emptiedTotal: number}>} */
+/** @typedef {{instances: number, services: number, emptied: string[], emptiedTotal: number, otherNames?: string[]}} Preview */
+
+/** @type {(scope: Scope) => Promise<Preview>} */
 export const previewMaintenance = (scope) => read('v1/maintenance/preview', scope);
 
-/** @type {(scope: Scope, reason: string, durationMillis: number) => Promise<unknown>} */
-export const startMaintenance = (scope, reason, durationMillis) =>
-  write('POST', 'v1/maintenance/start', { ...scope, reason, durationMillis });
+/** @type {(scope: Scope, reason: string, durationMillis: number, guard: object) => Promise<unknown>} */
+export const startMaintenance = (scope, reason, durationMillis, guard) =>
+  write('POST', 'v1/maintenance/start', { ...scope, reason, durationMillis, ...guard });
 
 /** @param {Scope} scope */
 export const endMaintenance = ({ host, namespace, service, id }) =>

@@ -5,6 +5,7 @@ import { count, list, number, shortName } from '../base/text.js';
 import { ApiError } from '../data/api.js';
 import { RAISE_LEVEL, levelObstacle } from '../data/feature-level.js';
 import {
+  GUARDS_LEVEL,
   MAINTENANCE_LEVEL,
   endMaintenance,
   isExempt,
@@ -44,12 +45,28 @@ function outage({ emptied, emptiedTotal }) {
 }
 
 /** @param {Preview} preview */
+const otherNames = ({ otherNames: names = [] }) =>
+  names.length > 0 &&
+  html`<p class="hint">Clients of Eureka also call this host ${list(names)}. Instances registered that way stay in service,
+    unless you use "muster maintenance start --aliases".</p>`;
+
+/** @param {Preview} preview */
 const fields = (preview) => html`
   ${preview.emptiedTotal > 0 && html`<p class="caution"><${Level} level="warn">${outage(preview)}<//></p>`}
+  ${otherNames(preview)}
   <label>Reason <input name="reason" required autocomplete="off" maxlength=${MAX_REASON_CHARS} /></label>
   <label>It ends <select name="minutes">
     ${DURATIONS.map(([minutes, text]) => html`<option value=${minutes}>${text}</option>`)}
   </select></label>`;
+
+/**
+ * The registry refuses to empty a service that the question has not counted.
+ * @param {Preview} seen
+ */
+function guard({ emptied, emptiedTotal }) {
+  const condition = emptiedTotal === emptied.length ? { keep: 1, mayEmpty: emptied } : {};
+  return levelObstacle(GUARDS_LEVEL) ? {} : { confirmed: emptiedTotal > 0, ...condition };
+}
 
 /** @type {(scope: Scope, seen: Preview, form: FormData) => Promise<string>} */
 async function start(scope, seen, form) {
@@ -60,7 +77,7 @@ async function start(scope, seen, form) {
   if (present.emptiedTotal > seen.emptiedTotal || present.emptied.some((name) => !seen.emptied.includes(name))) {
     throw new ApiError(409, { message: `Now ${outage(present)} Close this, and look at it again.` });
   }
-  await startMaintenance(scope, String(form.get('reason')), MINUTE_MILLIS * Number(form.get('minutes')));
+  await startMaintenance(scope, String(form.get('reason')), MINUTE_MILLIS * Number(form.get('minutes')), guard(seen));
   return `The maintenance of ${subjectOf(scope)} has started.`;
 }
 
@@ -95,14 +112,16 @@ export const StartMaintenance = ({ scope, mayChange }) =>
     change: { title: `Start the maintenance of ${subjectOf(scope)}?`, prepare: () => question(scope) },
   });
 
-/** @param {{scope: Scope, mayChange?: boolean}} props */
+/** @param {{scope: Scope & {aliases?: string[]}, mayChange?: boolean}} props */
 export const EndMaintenance = ({ scope, mayChange }) =>
   Action({
     label: 'End maintenance',
     missing: missing(scope, mayChange),
     change: {
       title: `End the maintenance of ${subjectOf(scope)}?`,
-      text: 'Each instance gets the status that its process or its check gives it, unless it is drained or other maintenance covers it.',
+      text:
+        (scope.aliases?.length ? `It also ends for ${list(scope.aliases)}. ` : '') +
+        'Each instance gets the status that its process or its check gives it, unless it is drained or other maintenance covers it.',
       confirm: 'End maintenance',
       run: () => endMaintenance(scope).then(() => `The maintenance of ${subjectOf(scope)} has ended.`),
     },

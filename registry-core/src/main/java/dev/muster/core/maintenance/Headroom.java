@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.core.maintenance;
+
+import dev.muster.core.catalog.InstanceRecord;
+import dev.muster.core.catalog.ServiceEntry;
+import dev.muster.core.lease.Lease;
+import dev.muster.core.lease.Leases;
+
+/**
+ * Decides whether services can spare the instances that new maintenance would cover. The start and its preview both ask here. Immutable.
+ *
+ * @param running the maintenance before the start
+ * @param keep how many serving instances each service has to keep
+ */
+public record Headroom(Leases leases, Maintenances running, Extent extent, int keep) {
+
+    /** Up to this size, comparing all hosts of a service is faster than parsing an instance for its weight. */
+    private static final int SMALL_SERVICE = 8;
+
+    /** Whether the service would lose an instance and keep too few. One that has too few anyway does not block other hosts. */
+    public boolean isLacking(ServiceEntry service) {
+        return service.size() <= SMALL_SERVICE
+                ? losesInstance(service) && remaining(service) < keep
+                : remaining(service) < keep && losesInstance(service);
+    }
+
+    /** Counts the instances on which callers could still rely, up to {@link #keep}. */
+    public int remaining(ServiceEntry service) {
+        int remaining = 0;
+        for (InstanceRecord instance : service.unordered()) {
+            if (isAlive(instance) && !extent.covers(instance) && getsCalls(instance) && ++remaining == keep) {
+                break;
+            }
+        }
+        return remaining;
+    }
+
+    private boolean losesInstance(ServiceEntry service) {
+        for (InstanceRecord instance : service.unordered()) {
+            if (extent.covers(instance) && getsCalls(instance)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** An instance still has its status until the sweep of its maintenance reaches it. A suspected one is down. */
+    private boolean getsCalls(InstanceRecord instance) {
+        return instance.serving()
+                && running.covering(instance) == null
+                && instance.toInstance().getWeight() > 0;
+    }
+
+    private boolean isAlive(InstanceRecord instance) {
+        Lease lease = leases.get(instance.lease());
+        return lease == null ? instance.lease() == 0 : !lease.held();
+    }
+}
