@@ -56,6 +56,10 @@ public final class Reconciler {
         return modes.contains(Mode.PRUNE);
     }
 
+    boolean has(Mode mode) {
+        return modes.contains(mode);
+    }
+
     Stream<ServiceName> services() {
         return wanted.keySet().stream().map(key -> new ServiceName(key.namespace(), key.service()));
     }

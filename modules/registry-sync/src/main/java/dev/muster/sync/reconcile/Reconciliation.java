@@ -9,7 +9,9 @@ import dev.muster.client.MusterException;
 import dev.muster.client.MusterException.Fate;
 import dev.muster.client.MusterException.Reason;
 import dev.muster.client.ServiceInstance;
+import dev.muster.core.Limits;
 import dev.muster.core.name.ServiceName;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -25,6 +27,10 @@ import java.util.stream.Stream;
  */
 public final class Reconciliation {
     private static final int MAX_ROUNDS_WITHOUT_PROGRESS = 10;
+
+    /** Each may need a condition. Both consist of a key, so the batch is not too large. */
+    private static final int MAX_GUARDED_REMOVALS = Limits.MAX_BATCH_CHANGES / 2;
+
     private static final Set<Reason> COMPARE_AGAIN =
             Set.of(Reason.CONFLICT, Reason.FENCED, Reason.NOT_FOUND, Reason.UNKNOWN_OUTCOME, Reason.UNAVAILABLE);
 
@@ -102,6 +108,19 @@ public final class Reconciliation {
     }
 
     private void write(List<Step> steps) {
+        // Removals are the last steps. Guarded ones wait for the others, because maintenance may cover a new instance.
+        int unguarded = reconciler.has(Mode.KEEP_SERVICES) ? kept(steps) : steps.size();
+        writeBatches(steps.subList(0, unguarded));
+        for (List<Step> removals : Lists.partition(steps.subList(unguarded, steps.size()), MAX_GUARDED_REMOVALS)) {
+            requireCurrent(removals);
+            List<Change> batch = new ArrayList<>(Lists.transform(removals, Step::change));
+            batch.addAll(Survivors.conditions(catalog, removals, reconciler.has(Mode.CONFIRMED)));
+            writer.accept(batch);
+            confirmed += removals.size();
+        }
+    }
+
+    private void writeBatches(List<Step> steps) {
         int next = 0;
         while (next < steps.size()) {
             List<Change> batch = Batches.first(Lists.transform(steps.subList(next, steps.size()), Step::change));

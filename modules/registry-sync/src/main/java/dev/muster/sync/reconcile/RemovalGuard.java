@@ -57,7 +57,7 @@ final class RemovalGuard {
     void keeps(ServiceInstance after) {
         if (modes.contains(Mode.PRUNE)) {
             remaining.add(serviceOf(after.key()));
-            if (after.status() == InstanceStatus.UP) {
+            if (serves(after)) {
                 served.add(serviceOf(after.key()));
             }
         }
@@ -66,7 +66,7 @@ final class RemovalGuard {
     void removes(Owner owner, ServiceInstance before) {
         removedOfOwner.add(owner);
         removedOfService.add(serviceOf(before.key()));
-        if (before.status() == InstanceStatus.UP) {
+        if (serves(before)) {
             losingServers.add(serviceOf(before.key()));
         }
     }
@@ -145,7 +145,12 @@ final class RemovalGuard {
         }
     }
 
-    private static ServiceName serviceOf(InstanceKey key) {
+    /** Whether callers get the instance. A {@link CatalogReader} returns the status that maintenance hides. */
+    static boolean serves(ServiceInstance instance) {
+        return instance.status() == InstanceStatus.UP && !instance.listing().inMaintenance();
+    }
+
+    static ServiceName serviceOf(InstanceKey key) {
         return new ServiceName(key.namespace(), key.service());
     }
 }

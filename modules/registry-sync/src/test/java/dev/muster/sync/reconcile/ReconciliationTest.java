@@ -53,6 +53,7 @@ final class ReconciliationTest {
     private final String name = UUID.randomUUID().toString();
 
     private Consumer<List<Change>> writer = CLIENT::writeAllDirect;
+    private Set<Mode> modes = Set.of(Mode.PRUNE, Mode.CONFIRMED);
 
     @AfterAll
     static void close() {
@@ -186,6 +187,35 @@ final class ReconciliationTest {
         assertThat(listed().get(0).listing(Listing.NONE)).isEqualTo(before.version("3"));
     }
 
+    @Test
+    void instanceInMaintenanceDoesNotKeepAService() {
+        modes = Set.of(Mode.PRUNE, Mode.KEEP_SERVICES);
+        file("i", 2, "").run();
+        CLIENT.maintenance().start(MaintenanceScope.instance(InstanceKey.of(name, "i0")), "");
+        CLIENT.maintenance().start(MaintenanceScope.instance(InstanceKey.of(name, "new0")), "");
+
+        for (String prefix : List.of("i", "new")) {
+            assertThat(file(prefix, 1, "").run().obstacles())
+                    .singleElement()
+                    .asString()
+                    .contains("all instances that are up");
+        }
+        assertThat(CLIENT.lookup(name).instances()).hasSize(1);
+    }
+
+    @Test
+    void removalFailsIfTheRemainingInstanceDrainsJustBeforeTheWrite() {
+        modes = Set.of(Mode.PRUNE, Mode.KEEP_SERVICES);
+        file("i", 3, "").run();
+        List<ServiceInstance> staying = listed().subList(0, 2);
+        file("i", 2, "").run();
+        assertThat(listed()).isEqualTo(staying);
+        writer = once(() -> update("i0", DRAIN)).andThen(writer);
+
+        assertThat(file("i", 1, "").run().obstacles()).hasSize(1);
+        assertThat(CLIENT.lookup(name).instances()).hasSize(1);
+    }
+
     private Reconciliation file(String prefix, int count, String more) {
         String items = IntStream.range(0, count)
                 .mapToObj(i -> "{service: %s, id: %s, endpoints: {tcp: {host: db, port: 1}}, %s}"
@@ -193,8 +223,7 @@ final class ReconciliationTest {
                 .collect(Collectors.joining(", ", "[", "]"));
         InstanceFiles files = new InstanceFiles("default");
         files.add("file", new ByteArrayInputStream(("owner: " + name + "\ninstances: " + items).getBytes(UTF_8)));
-        return new Reconciliation(
-                files.reconciler(Set.of(Mode.PRUNE, Mode.CONFIRMED)), new CatalogReader(CLIENT), writer);
+        return new Reconciliation(files.reconciler(modes), new CatalogReader(CLIENT), writer);
     }
 
     private void endMaintenanceBeforeTheNextWrite() {
