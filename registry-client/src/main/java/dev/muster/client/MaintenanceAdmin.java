@@ -32,6 +32,17 @@ public interface MaintenanceAdmin {
     Maintenance start(MaintenanceScope scope, String reason, Duration duration);
 
     /**
+     * Like {@link #start(MaintenanceScope, String)}, with conditions. The registry checks them in the same step, so they hold for
+     * callers that start at the same time.
+     *
+     * @throws MusterException with the reason {@code CONFLICT} if a service would keep too few instances: after the request's time to
+     *     wait, or at once if the service is {@linkplain Assessment#tooSmall too small}
+     */
+    default Maintenance start(MaintenanceRequest request) {
+        throw new UnsupportedOperationException("this implementation of MaintenanceAdmin has no conditions");
+    }
+
+    /**
      * Ends maintenance. Returns when each instance has its own status again, unless other maintenance covers it.
      *
      * @throws MusterException with the reason {@code NOT_FOUND} if there is no maintenance with exactly this scope. A repeated call gets
@@ -49,6 +60,28 @@ public interface MaintenanceAdmin {
 
     /** Returns what {@link #start} would do now. Changes nothing. */
     Preview preview(MaintenanceScope scope);
+
+    /** Like {@link #preview}, with the aliases of the request and its number to keep. Nodes before release 0.6.0 ignore both. */
+    default Assessment assess(MaintenanceRequest request) {
+        throw new UnsupportedOperationException("this implementation of MaintenanceAdmin has no conditions");
+    }
+
+    /**
+     * The prospects of a request.
+     *
+     * @param preview its effect; a service counts as emptied if it would keep fewer instances than the request demands, or none
+     * @param tooSmall the first 100 such services that would keep too few even if all their other instances served, with those that were
+     *     removed lately
+     * @param otherNames up to 100 further names and addresses that clients of Eureka have sent for the host
+     */
+    record Assessment(Preview preview, List<String> tooSmall, List<String> otherNames) {
+
+        /** Copies the lists. */
+        public Assessment {
+            tooSmall = List.copyOf(tooSmall);
+            otherNames = List.copyOf(otherNames);
+        }
+    }
 
     /**
      * Running maintenance.

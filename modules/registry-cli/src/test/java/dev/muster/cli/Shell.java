@@ -4,16 +4,23 @@ package dev.muster.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.net.InetAddresses;
+import dev.muster.cli.context.CommandSettings;
 import dev.muster.cli.context.Connector;
 import dev.muster.cli.output.Console;
+import dev.muster.client.MusterClient;
 import dev.muster.host.StopSignal;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 /**
  * Runs commands for a test, with its own environment variables, and captures the output. The shell of a {@link TestRegistry}
@@ -26,6 +33,9 @@ public final class Shell {
 
     /** Creates the clients of the commands. */
     public Connector connector = muster::connect;
+
+    /** The name service of the commands, which returns addresses. */
+    public Function<String, List<String>> names = name -> List.of();
 
     public final StopSignal stop = new StopSignal();
 
@@ -40,7 +50,18 @@ public final class Shell {
 
     /** Runs a command that prints to this console, and returns its exit code. */
     public int run(Console console, String... arguments) {
-        return new Program(environment, console, connector, stop, () -> System.nanoTime() + skippedNanos.get())
+        Connector network = new Connector() {
+            @Override
+            public MusterClient connect(CommandSettings settings, Duration sessionTtl) {
+                return connector.connect(settings, sessionTtl);
+            }
+
+            @Override
+            public List<InetAddress> addressesOf(String name) {
+                return names.apply(name).stream().map(InetAddresses::forString).toList();
+            }
+        };
+        return new Program(environment, console, network, stop, () -> System.nanoTime() + skippedNanos.get())
                 .run(arguments);
     }
 

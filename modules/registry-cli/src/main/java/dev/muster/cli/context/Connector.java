@@ -2,9 +2,12 @@
 package dev.muster.cli.context;
 
 import dev.muster.client.MusterClient;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.List;
 
-/** Creates the client of a command. */
+/** Connects a command to the network. */
 @FunctionalInterface
 public interface Connector {
     /**
@@ -13,6 +16,15 @@ public interface Connector {
      * @param sessionTtl the TTL of the client's session
      */
     MusterClient connect(CommandSettings settings, Duration sessionTtl);
+
+    /** Asks the name service of this host, and returns no address if that has none. Blocks. */
+    default List<InetAddress> addressesOf(String name) {
+        try {
+            return List.of(InetAddress.getAllByName(name));
+        } catch (UnknownHostException e) {
+            return List.of();
+        }
+    }
 
     /** Creates a client that connects to the registry. */
     static MusterClient connectToRegistry(CommandSettings settings, Duration sessionTtl) {

@@ -11,6 +11,7 @@ import dev.muster.files.OutputDraft;
 import dev.muster.host.Deadline;
 import dev.muster.host.StopSignal;
 import dev.muster.tls.TlsFiles;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -87,6 +88,11 @@ public final class Context {
     /** Writes a line with the time to standard error, for commands that run until they are stopped. */
     public void log(String line) {
         console.talk(Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + line);
+    }
+
+    /** See {@link Connector#addressesOf}. Any thread may call it. */
+    public List<InetAddress> addressesOf(String name) {
+        return connector.addressesOf(name);
     }
 
     public StopSignal stop() {

@@ -36,12 +36,21 @@ public final class MaintenanceView {
         }
     }
 
-    public static void started(Output output, Maintenance started, int instances) {
+    public static void started(Output output, Maintenance started, List<String> aliases, int instances) {
+        JsonObject document = json(new Entry(started, instances, true, Phase.ACTIVE));
+        if (!aliases.isEmpty()) {
+            document.asMap()
+                    .putAll(new JsonFields()
+                            .texts("aliases", aliases)
+                            .toObject()
+                            .asMap());
+        }
         output.result(
-                started.scope() + " is in maintenance until "
+                started.scope() + (aliases.isEmpty() ? "" : " (also " + String.join(", ", aliases) + ")")
+                        + " is in maintenance until "
                         + started.end().map(Columns::seconds).orElse("it is ended") + ", with " + instances(instances),
                 List.of(Integer.toString(instances), end(started)),
-                () -> json(new Entry(started, instances, true, Phase.ACTIVE)));
+                () -> document);
     }
 
     /** Writes the end, and the number of instances that other maintenance covers, if it is known. */

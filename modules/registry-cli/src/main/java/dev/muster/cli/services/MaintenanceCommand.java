@@ -6,13 +6,12 @@ import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.MaintenanceView;
 import dev.muster.client.InstanceKey;
-import dev.muster.client.Maintenance;
 import dev.muster.client.MaintenanceAdmin;
-import dev.muster.client.MaintenanceAdmin.Preview;
+import dev.muster.client.MaintenanceRequest;
 import dev.muster.client.MaintenanceScope;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -41,78 +40,22 @@ public final class MaintenanceCommand {
             description =
                     "Asks first if a service would have no instance left; without a terminal it then exits with 4. "
                             + "Repeating it replaces the reason and the end. Needs feature level 5, and the permission operate for a host, "
-                            + "or register on the service.")
-    int start(
-            @Mixin ScopeOptions options,
-            @Option(
-                            names = "--reason",
-                            paramLabel = "TEXT",
-                            defaultValue = "",
-                            description = "Why, in up to 256 characters.")
-                    String reason,
-            @Option(
-                            names = "--for",
-                            paramLabel = "DURATION",
-                            description = "Ends it after this time, 1s to 366d. Default: no end")
-                    @Nullable
-                    Duration length,
-            @Option(names = "--yes", description = "Starts it even if a service would have no instance left.")
-                    boolean yes) {
-        MaintenanceScope scope = options.toScope(context);
-        return run(client -> {
-            MaintenanceAdmin admin = client.maintenance();
-            Preview preview = confirmedPreview(admin, scope, yes);
-            Maintenance started = length == null ? admin.start(scope, reason) : admin.start(scope, reason, length);
-            MaintenanceView.started(context.output(), started, preview.instances());
-            if (preview.instances() == 0) {
-                context.output()
-                        .talk("warning: it covers no instance that you may read; compare the name with "
-                                + (scope.host().isEmpty()
-                                        ? "'muster services ls'"
-                                        : "'muster hosts ls', since a name does not cover its addresses"));
-                if (scope.host().isEmpty()) {
-                    SimilarServices.suggest(client, context.settings().namespaceOrDefault(), scope.service())
-                            .ifPresent(context.output()::talk);
-                }
-            }
-        });
-    }
-
-    private Preview confirmedPreview(MaintenanceAdmin admin, MaintenanceScope scope, boolean yes) {
-        Preview preview = new Preview(0, 0, List.of(), 0);
-        try {
-            preview = admin.preview(scope);
-            if (preview.emptiedTotal() == 0) {
-                return preview;
-            }
-            context.output()
-                    .talk("warning: this leaves no instance of "
-                            + MaintenanceView.andMore(
-                                    String.join(", ", preview.emptied()),
-                                    preview.emptiedTotal() - preview.emptied().size()));
-        } catch (MusterException e) {
-            if (e.reason() != MusterException.Reason.PERMISSION_DENIED) {
-                throw e;
-            }
-            // A caller that may not read can still be allowed to start it.
-            context.output()
-                    .talk("warning: it is not known whether a service would have no instance left: " + e.detail());
-        }
-        if (!yes && !context.console().confirms("Start the maintenance?")) {
-            throw new CliException(ExitCode.REFUSED, "nothing was changed: confirm it with --yes");
-        }
-        return preview;
+                            + "or register on the service. --keep, --wait and several names need level 6.")
+    int start(@Mixin ScopeOptions scope, @Mixin MaintenanceStart.Options options) {
+        MaintenanceRequest request = options.toRequest(scope.toScopes(context));
+        return run(client -> new MaintenanceStart(context, client, options).run(request));
     }
 
     @Command(
             name = "end",
             header = "Ends maintenance: each instance gets the status that its process or check gives it.",
             description =
-                    "Name the same host, service or instance as at the start. Exits with 4 if it has no maintenance.")
+                    "Name the same host, service or instance as at the start; one name of a host ends all that were started with it. "
+                            + "Exits with 4 if it has no maintenance.")
     int end(@Mixin ScopeOptions options) {
-        MaintenanceScope scope = options.toScope(context);
+        List<MaintenanceScope> scopes = options.toScopes(context);
         return run(client -> {
-            client.maintenance().end(scope);
+            MaintenanceScope scope = endAll(client.maintenance(), scopes);
             OptionalLong covered = OptionalLong.empty();
             try {
                 covered = OptionalLong.of(RunningMaintenance.covered(client, scope));
@@ -122,6 +65,22 @@ public final class MaintenanceCommand {
             }
             MaintenanceView.ended(context.output(), scope, covered);
         });
+    }
+
+    /** Returns the first scope that had maintenance. The other names of a host have usually ended with it. */
+    private static MaintenanceScope endAll(MaintenanceAdmin admin, List<MaintenanceScope> scopes) {
+        List<MaintenanceScope> ended = new ArrayList<>();
+        for (int i = 0; i < scopes.size(); i++) {
+            try {
+                admin.end(scopes.get(i));
+                ended.add(scopes.get(i));
+            } catch (MusterException e) {
+                if (e.reason() != MusterException.Reason.NOT_FOUND || (ended.isEmpty() && i == scopes.size() - 1)) {
+                    throw e;
+                }
+            }
+        }
+        return ended.get(0);
     }
 
     @Command(name = "ls", header = "Lists the running maintenance of all hosts and namespaces.")
@@ -157,8 +116,9 @@ public final class MaintenanceCommand {
         @Option(
                 names = "--host",
                 paramLabel = "HOST",
-                description = "All instances with an endpoint at this name or address, in all namespaces.")
-        private @Nullable String host;
+                description =
+                        "All instances with an endpoint at this name or address, in all namespaces. Repeat it for further names of the host.")
+        private @Nullable List<String> hosts;
 
         @Option(names = "--service", paramLabel = "SERVICE", description = "All instances of this service.")
         private @Nullable String service;
@@ -166,17 +126,20 @@ public final class MaintenanceCommand {
         @Option(names = "--instance", paramLabel = "SERVICE/ID", description = "One instance.")
         private @Nullable InstanceKey instance;
 
-        MaintenanceScope toScope(Context context) {
-            if (Stream.of(host, service, instance).filter(Objects::nonNull).count() != 1) {
+        /** Returns one scope, or one for each name of a host. */
+        List<MaintenanceScope> toScopes(Context context) {
+            if (Stream.of(hosts, service, instance).filter(Objects::nonNull).count() != 1) {
                 throw new CliException(
                         ExitCode.INVALID, "say what it covers (expected: one of --host, --service and --instance)");
             }
             String namespace = context.settings().namespaceOrDefault();
-            return instance != null
-                    ? new MaintenanceScope("", namespace, instance.service(), instance.id())
-                    : host != null
-                            ? MaintenanceScope.host(host)
-                            : MaintenanceScope.service(namespace, Objects.requireNonNull(service));
+            if (hosts != null) {
+                return hosts.stream().map(MaintenanceScope::host).toList();
+            }
+            return List.of(
+                    instance != null
+                            ? new MaintenanceScope("", namespace, instance.service(), instance.id())
+                            : MaintenanceScope.service(namespace, Objects.requireNonNull(service)));
         }
     }
 }

@@ -47,7 +47,7 @@ public final class RunningMaintenance {
     }
 
     /** An IPv6 address has several forms. In brackets, nothing is resolved. */
-    private static String comparable(String host) {
+    static String comparable(String host) {
         try {
             return host.contains(":")
                     ? InetAddress.getByName("[" + host + "]").getHostAddress()

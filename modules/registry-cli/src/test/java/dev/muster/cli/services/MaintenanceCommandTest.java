@@ -10,13 +10,16 @@ import dev.muster.cli.Shell.Run;
 import dev.muster.cli.TestRegistry;
 import dev.muster.client.Change;
 import dev.muster.client.Maintenance;
+import dev.muster.client.MaintenanceScope;
 import dev.muster.client.MusterException;
 import dev.muster.client.MusterException.Fate;
 import dev.muster.client.MusterException.Reason;
 import dev.muster.client.ServiceInstance;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -125,6 +128,9 @@ final class MaintenanceCommandTest {
                 " --service=",
                 " --instance orders",
                 " --host alpha --for 0s",
+                " --host alpha --keep 0",
+                " --host alpha --yes --wait 1m",
+                " --service orders --aliases",
                 " --host alpha --for 367d",
                 " --service x --namespace locks")) {
             assertThat(run("maintenance start" + options).exitCode())
@@ -219,6 +225,66 @@ final class MaintenanceCommandTest {
 
         run("maintenance start --host gamma --yes");
         assertThat(run("doctor").data()).doesNotContain("default/db/d1");
+    }
+
+    @Test
+    void startThatIsOvertakenAfterItsPreviewIsRefused() {
+        // Names are resolved between preview and write.
+        shell.names = name -> {
+            registry.client.maintenance().start(MaintenanceScope.host("beta"), "");
+            return List.of();
+        };
+
+        Run run = run("maintenance start --host alpha");
+
+        assertThat(serving("orders")).as("the last instance").containsExactly("o1");
+        assertThat(run.exitCode()).isEqualTo(4);
+        assertThat(run.talk()).contains("default/orders with 0", "--yes");
+    }
+
+    @Test
+    void waitEndsWithRoomWithItsTimeOrAtOnceIfItIsOfNoUse() {
+        assertThat(run("maintenance start --host alpha --keep 2 --yes").exitCode())
+                .isEqualTo(4);
+        assertThat(run("maintenance start --host alpha --keep 2 --wait 1h").talk())
+                .contains("of no use", "default/orders");
+        run("services deregister orders/o2");
+        Run late = run("maintenance start --host alpha --wait 400ms");
+        assertThat(late.exitCode()).isEqualTo(4);
+        assertThat(late.talk()).contains("default/orders with 0");
+
+        CompletableFuture<Run> waiting = shell.start("maintenance", "start", "--host", "alpha", "--wait", "1h");
+        shell.awaitTalk("waiting for more serving instances of default/orders");
+        register();
+
+        assertThat(waiting.join().exitCode()).isZero();
+        assertThat(serving("orders")).containsExactly("o2");
+    }
+
+    @Test
+    void otherNamesOfAHostAreNamedOrCovered() {
+        shell.names =
+                name -> Map.of("alpha", List.of("10.0.0.5", "2001:db8::5"), "beta", List.of("10.0.0.5", "10.0.0.6"))
+                        .getOrDefault(name, List.of());
+        registry.client.writeAllDirect(List.of(
+                Change.register(ServiceInstance.of("orders", "o3").endpoint("http", "10.0.0.5", 80)),
+                Change.register(ServiceInstance.of("orders", "o4")
+                        .endpoint("http", "web5", 80)
+                        .metadata("muster.eureka", "{\"ipAddr\":\"10.0.0.5\"}"))));
+
+        assertThat(run("maintenance start --host 10.0.0.5").talk()).contains("stay in service: alpha, web5;");
+        assertThat(run("maintenance start --host alpha --aliases").data())
+                .contains("(also 10.0.0.5, web5)", "3 instances");
+        assertThat(serving("orders")).containsExactly("o2");
+        run("maintenance end --host web5");
+        assertThat(serving("orders")).hasSize(4);
+
+        run("maintenance start --host alpha --host web5");
+        assertThat(serving("orders")).containsExactly("o2", "o3");
+        assertThat(run("maintenance end --host alpha --host web5").exitCode()).isZero();
+        assertThat(run("maintenance start --host alpah --require-instances").exitCode())
+                .isEqualTo(4);
+        assertThat(registry.client.maintenance().list()).isEmpty();
     }
 
     private Run run(String line) {

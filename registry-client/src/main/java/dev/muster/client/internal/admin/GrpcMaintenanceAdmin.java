@@ -4,6 +4,7 @@ package dev.muster.client.internal.admin;
 import dev.muster.client.Consistency;
 import dev.muster.client.Maintenance;
 import dev.muster.client.MaintenanceAdmin;
+import dev.muster.client.MaintenanceRequest;
 import dev.muster.client.MaintenanceScope;
 import dev.muster.client.MusterException;
 import dev.muster.client.internal.connection.UnaryCalls;
@@ -34,9 +35,6 @@ public final class GrpcMaintenanceAdmin implements MaintenanceAdmin {
     /** With the default timeout of commands, this is time for a million instances. */
     private static final int MAX_ATTEMPTS = 60;
 
-    private static final Duration SHORTEST = Duration.ofSeconds(1);
-    private static final Duration LONGEST = Duration.ofDays(366);
-
     private final UnaryCalls calls;
     private final BlockingCalls blocking;
     private final String defaultNamespace;
@@ -49,26 +47,43 @@ public final class GrpcMaintenanceAdmin implements MaintenanceAdmin {
 
     @Override
     public Maintenance start(MaintenanceScope scope, String reason) {
-        return start(scope, reason, 0);
+        return start(MaintenanceRequest.of(scope).reason(reason));
     }
 
     @Override
     public Maintenance start(MaintenanceScope scope, String reason, Duration duration) {
-        // The registry would take less than a millisecond for no end.
-        if (Objects.requireNonNull(duration, "duration").compareTo(SHORTEST) < 0 || duration.compareTo(LONGEST) > 0) {
-            throw new IllegalArgumentException("duration: " + duration + " (expected: 1 s to 366 days)");
-        }
-        return start(scope, reason, duration.toMillis());
+        return start(MaintenanceRequest.of(scope).reason(reason).duration(duration));
     }
 
-    private Maintenance start(MaintenanceScope scope, String reason, long durationMillis) {
-        StartMaintenanceRequest request = StartMaintenanceRequest.newBuilder()
-                .setScope(message(scope))
-                .setReason(Objects.requireNonNull(reason, "reason"))
-                .setDurationMillis(durationMillis)
+    @Override
+    public Maintenance start(MaintenanceRequest request) {
+        return Objects.requireNonNull(request, "request").maxWait().isZero()
+                ? startNow(request)
+                : new WaitingStart(this, blocking, request).run();
+    }
+
+    private Maintenance startNow(MaintenanceRequest request) {
+        StartMaintenanceRequest message = StartMaintenanceRequest.newBuilder()
+                .setScope(message(request.scope()))
+                .setReason(request.reason())
+                .setDurationMillis(request.duration().orElse(Duration.ZERO).toMillis())
+                .setConfirmed(request.confirmed())
+                .setKeep(request.keep())
+                .addAllAliases(request.aliases())
+                .addAllMayEmpty(request.mayEmpty())
                 .build();
-        return maintenance(complete(MaintenanceGrpc.getStartMethod(), request, Optional.empty())
-                .getMaintenance());
+        try {
+            return maintenance(complete(MaintenanceGrpc.getStartMethod(), message, Optional.empty())
+                    .getMaintenance());
+        } catch (MusterException e) {
+            boolean isPlain = request.keep() == 0
+                    && !request.confirmed()
+                    && request.aliases().isEmpty()
+                    && request.mayEmpty().isEmpty();
+            throw isPlain
+                    ? e
+                    : UpgradeAdvice.add(e, "maintenance with a condition, a confirmation or several names", 6);
+        }
     }
 
     @Override
@@ -137,14 +152,23 @@ public final class GrpcMaintenanceAdmin implements MaintenanceAdmin {
 
     @Override
     public Preview preview(MaintenanceScope scope) {
+        return assess(MaintenanceRequest.of(scope)).preview();
+    }
+
+    @Override
+    public Assessment assess(MaintenanceRequest request) {
+        Objects.requireNonNull(request, "request");
         PreviewMaintenanceResponse response = read(
                 MaintenanceGrpc.getPreviewMethod(),
                 PreviewMaintenanceRequest.newBuilder()
-                        .setScope(message(scope))
+                        .setScope(message(request.scope()))
+                        .setKeep(request.keep())
+                        .addAllAliases(request.aliases())
                         .setRead(MessageMapper.read(Consistency.LINEARIZABLE))
                         .build());
-        return new Preview(
+        Preview preview = new Preview(
                 response.getInstances(), response.getServices(), response.getEmptiedList(), response.getEmptiedTotal());
+        return new Assessment(preview, response.getTooSmallList(), response.getOtherNamesList());
     }
 
     private <Q, R> R read(MethodDescriptor<Q, R> method, Q request) {

@@ -121,6 +121,11 @@ public final class BlockingCalls {
         }
     }
 
+    /** Returns the time of the clock that the timeouts use. */
+    public long nanoTime() {
+        return loop.nanoTime();
+    }
+
     /** Blocks between two attempts. */
     public void pause(Duration length) {
         try {

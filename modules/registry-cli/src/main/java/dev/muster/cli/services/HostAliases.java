@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.services;
+
+import com.google.common.net.InetAddresses;
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import dev.muster.cli.context.Context;
+import dev.muster.client.Consistency;
+import dev.muster.client.FleetAdmin.Host;
+import dev.muster.client.MaintenanceRequest;
+import dev.muster.client.MaintenanceScope;
+import dev.muster.client.MusterClient;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The other names under which instances are registered on a host. Immutable.
+ *
+ * @param hosts these names with their instances
+ * @param unanswered the number of names about which the name service has said nothing in time
+ */
+record HostAliases(List<Host> hosts, int unanswered) {
+
+    private static final int PARALLEL_LOOKUPS = 32;
+    private static final int MAX_ALIASES = 15;
+
+    /** Many hosts resolve their own name to one of these, which would make one host of all. */
+    private static final Set<String> OF_EACH_HOST = Set.of("127.0.0.1", "127.0.1.1", "::1");
+
+    /** Asks the registry for all names and for those from Eureka, and the name service for at most {@code limit}. */
+    static HostAliases find(Context context, MusterClient client, List<String> given, Duration limit) {
+        List<String> known = given.stream().map(RunningMaintenance::comparable).toList();
+        List<Host> others = client.fleet().hosts("", Consistency.LINEARIZABLE).entries().stream()
+                .filter(host -> !host.host().isEmpty() && !known.contains(RunningMaintenance.comparable(host.host())))
+                .toList();
+        List<String> names = Stream.concat(given.stream(), others.stream().map(Host::host))
+                .distinct()
+                .toList();
+        Map<String, List<InetAddress>> resolved = resolve(context, names, limit);
+        Set<InetAddress> own = new LinkedHashSet<>();
+        for (String name : given) {
+            resolved.getOrDefault(name, List.of()).stream()
+                    .filter(address -> identifies(name, address))
+                    .forEach(own::add);
+        }
+        List<String> asked = Stream.concat(given.stream().skip(1), own.stream().map(InetAddresses::toAddrString))
+                .distinct()
+                .limit(MAX_ALIASES)
+                .toList();
+        List<String> reported = client.maintenance()
+                .assess(MaintenanceRequest.of(MaintenanceScope.host(given.get(0)))
+                        .aliases(asked))
+                .otherNames();
+        reported.stream()
+                .filter(InetAddresses::isInetAddress)
+                .map(InetAddresses::forString)
+                .forEach(own::add);
+        return new HostAliases(
+                others.stream()
+                        .filter(host -> reported.contains(host.host())
+                                || leadsOnlyTo(own, resolved.getOrDefault(host.host(), List.of())))
+                        .toList(),
+                names.size() - resolved.size());
+    }
+
+    private static boolean identifies(String name, InetAddress address) {
+        return InetAddresses.isInetAddress(name)
+                || name.equals("localhost")
+                || !(address.isAnyLocalAddress()
+                        || address.isLinkLocalAddress()
+                        || OF_EACH_HOST.contains(InetAddresses.toAddrString(address)));
+    }
+
+    /** A name for several hosts is no alias. IPv4 and IPv6 are judged apart, because the addresses of one may be unknown. */
+    private static boolean leadsOnlyTo(Set<InetAddress> own, List<InetAddress> addresses) {
+        return addresses.stream()
+                .collect(Collectors.groupingBy(address -> address.getAddress().length))
+                .values()
+                .stream()
+                .anyMatch(own::containsAll);
+    }
+
+    /** Leaves out the names without an answer. A lookup cannot be interrupted, so its thread must not keep the process alive. */
+    private static Map<String, List<InetAddress>> resolve(Context context, List<String> names, Duration limit) {
+        Map<String, List<InetAddress>> resolved = new ConcurrentHashMap<>();
+        ExecutorService lookups = Executors.newFixedThreadPool(
+                PARALLEL_LOOKUPS,
+                new ThreadFactoryBuilder()
+                        .setDaemon(true)
+                        .setNameFormat("muster-names-%d")
+                        .build());
+        for (String name : names) {
+            if (InetAddresses.isInetAddress(name)) {
+                resolved.put(name, List.of(InetAddresses.forString(name)));
+            } else {
+                lookups.execute(() -> resolved.put(name, context.addressesOf(name)));
+            }
+        }
+        lookups.shutdown();
+        try {
+            lookups.awaitTermination(limit.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        Map<String, List<InetAddress>> answered = Map.copyOf(resolved);
+        lookups.shutdownNow();
+        return answered;
+    }
+}

@@ -1,0 +1,244 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.services;
+
+import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.Context;
+import dev.muster.cli.context.ExitCode;
+import dev.muster.cli.output.MaintenanceView;
+import dev.muster.client.FleetAdmin.Host;
+import dev.muster.client.Maintenance;
+import dev.muster.client.MaintenanceAdmin.Preview;
+import dev.muster.client.MaintenanceRequest;
+import dev.muster.client.MaintenanceScope;
+import dev.muster.client.MusterClient;
+import dev.muster.client.MusterException;
+import dev.muster.client.MusterException.Reason;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** One run of {@code muster maintenance start}. The preview only informs; the write carries the condition. Not thread-safe. */
+final class MaintenanceStart {
+
+    /** A mere warning must not delay the start for long. */
+    private static final Duration LOOKUP_TIME = Duration.ofSeconds(2);
+
+    private final Context context;
+    private final MusterClient client;
+    private final Options options;
+
+    /** The options beside the scope. Filled by picocli. */
+    static final class Options {
+
+        @Option(names = "--reason", paramLabel = "TEXT", description = "Why, in up to 256 characters.")
+        private String reason = "";
+
+        @Option(
+                names = "--for",
+                paramLabel = "DURATION",
+                description = "Ends it after this time, 1s to 366d. Default: no end")
+        private @Nullable Duration length;
+
+        @Option(
+                names = "--yes",
+                description = "Starts it even if a service would have no instance left. Does not lift --keep.")
+        private boolean yes;
+
+        @Option(
+                names = "--keep",
+                paramLabel = "N",
+                description = "Exits with 4, without a question, if a service would keep fewer serving instances.")
+        private @Nullable Integer keep;
+
+        @Option(
+                names = "--wait",
+                paramLabel = "DURATION",
+                description =
+                        "Waits up to this time until each service would keep one serving instance, or those of --keep.")
+        private @Nullable Duration maxWait;
+
+        @Option(
+                names = "--aliases",
+                description = "Also covers the other names and addresses of the host that instances use.")
+        private boolean aliases;
+
+        @Option(
+                names = "--require-instances",
+                description = "Exits with 4 if it would cover no instance, as after a typing error.")
+        private boolean requireInstances;
+
+        /** Returns the request for one scope, or for the names of one host. It has a condition only if the user has given one. */
+        MaintenanceRequest toRequest(List<MaintenanceScope> scopes) {
+            if (aliases && scopes.get(0).host().isEmpty()) {
+                throw CliException.invalid("--aliases without a host", "--host");
+            }
+            if (yes && maxWait != null && keep == null) {
+                throw CliException.invalid("--wait with --yes has nothing to wait for", "--keep, or no --yes");
+            }
+            MaintenanceRequest request = MaintenanceRequest.of(scopes.get(0))
+                    .aliases(scopes.stream().skip(1).map(MaintenanceScope::host).toList())
+                    .reason(reason);
+            request = length == null ? request : request.duration(length);
+            request = maxWait == null ? request : request.keep(1).maxWait(maxWait);
+            return keep == null ? request : request.keep(keep);
+        }
+    }
+
+    MaintenanceStart(Context context, MusterClient client, Options options) {
+        this.context = context;
+        this.client = client;
+        this.options = options;
+    }
+
+    void run(MaintenanceRequest given) {
+        MaintenanceRequest request = options.aliases ? withAliases(given) : given;
+        MaintenanceScope scope = request.scope();
+        Optional<Preview> preview = preview(request);
+        int instances = preview.map(Preview::instances).orElse(0);
+        if (!options.aliases && !scope.host().isEmpty() && preview.isPresent()) {
+            warnOfAliases(request);
+        }
+        if (instances == 0 && options.requireInstances) {
+            warnOfNoInstance(scope);
+            throw new CliException(ExitCode.REFUSED, "nothing was changed, because of --require-instances");
+        }
+        Maintenance started = request.keep() == 0 ? startOrAsk(request, preview) : startIfRoom(request, preview);
+        MaintenanceView.started(context.output(), started, request.aliases(), instances);
+        if (instances == 0) {
+            warnOfNoInstance(scope);
+        }
+    }
+
+    /** Empty for a caller that may not read, who can still be allowed to start it. */
+    private Optional<Preview> preview(MaintenanceRequest request) {
+        try {
+            return Optional.of(client.maintenance().assess(request).preview());
+        } catch (MusterException e) {
+            if (e.reason() != Reason.PERMISSION_DENIED) {
+                throw e;
+            }
+            if (request.keep() == 0) {
+                warn("it is not known whether a service would have no instance left: " + e.detail());
+            }
+            return Optional.empty();
+        }
+    }
+
+    private Maintenance startIfRoom(MaintenanceRequest request, Optional<Preview> preview) {
+        preview.filter(seen -> seen.emptiedTotal() > 0 && !request.maxWait().isZero())
+                .ifPresent(seen -> context.output().talk("waiting for more serving instances of " + emptied(seen)));
+        return client.maintenance().start(request.confirmed(options.yes));
+    }
+
+    private Maintenance startOrAsk(MaintenanceRequest plain, Optional<Preview> preview) {
+        preview.filter(seen -> seen.emptiedTotal() > 0)
+                .ifPresent(seen -> warn("this leaves no instance of " + emptied(seen)));
+        Preview seen = preview.orElse(null);
+        if (!options.yes
+                && seen != null
+                && seen.emptiedTotal() == seen.emptied().size()) {
+            boolean empties = seen.emptiedTotal() > 0;
+            if (empties) {
+                confirm();
+            }
+            try {
+                return start(plain.keep(1).mayEmpty(seen.emptied()).confirmed(empties), plain);
+            } catch (MusterException e) {
+                if (e.reason() != Reason.CONFLICT) {
+                    throw e;
+                }
+                warn(e.detail());
+            }
+        }
+        confirm();
+        return start(plain.confirmed(true), plain);
+    }
+
+    /** Below feature level 6 the preview is the only guard. */
+    private Maintenance start(MaintenanceRequest request, MaintenanceRequest plain) {
+        try {
+            return client.maintenance().start(request);
+        } catch (MusterException e) {
+            if (e.reason() != Reason.UNSUPPORTED) {
+                throw e;
+            }
+            return client.maintenance().start(plain);
+        }
+    }
+
+    private void confirm() {
+        if (!options.yes && !context.console().confirms("Start the maintenance?")) {
+            throw new CliException(ExitCode.REFUSED, "nothing was changed: confirm it with --yes");
+        }
+    }
+
+    private MaintenanceRequest withAliases(MaintenanceRequest request) {
+        HostAliases found = aliases(request, context.settings().timeout());
+        if (found.unanswered() > 0) {
+            throw new CliException(
+                    ExitCode.ERROR,
+                    "nothing was changed: " + unanswered(found)
+                            + "; raise --timeout, or give each name with --host instead of --aliases");
+        }
+        return request.aliases(
+                Stream.concat(request.aliases().stream(), found.hosts().stream().map(Host::host))
+                        .toList());
+    }
+
+    private void warnOfAliases(MaintenanceRequest request) {
+        try {
+            HostAliases found = aliases(request, LOOKUP_TIME);
+            List<String> uncovered = found.hosts().stream()
+                    .filter(host -> host.health().serving() > 0
+                            || host.health().instances() > host.health().inMaintenance())
+                    .map(Host::host)
+                    .toList();
+            if (!uncovered.isEmpty()) {
+                warn("instances under other names of this host stay in service: " + String.join(", ", uncovered)
+                        + "; cover them with --aliases");
+            }
+            if (found.unanswered() > 0) {
+                warn("the host may have further names: " + unanswered(found));
+            }
+        } catch (MusterException e) {
+            warn("the host may have further names: " + e.detail());
+        }
+    }
+
+    private HostAliases aliases(MaintenanceRequest request, Duration limit) {
+        return HostAliases.find(
+                context,
+                client,
+                Stream.concat(Stream.of(request.scope().host()), request.aliases().stream())
+                        .toList(),
+                limit);
+    }
+
+    private static String unanswered(HostAliases found) {
+        return "the name service has not answered in time for " + found.unanswered() + " of the hosts";
+    }
+
+    private void warnOfNoInstance(MaintenanceScope scope) {
+        warn("it covers no instance that you may read; compare the name with "
+                + (scope.host().isEmpty()
+                        ? "'muster services ls'"
+                        : "'muster hosts ls', since a name does not cover its addresses"));
+        if (scope.host().isEmpty()) {
+            SimilarServices.suggest(client, context.settings().namespaceOrDefault(), scope.service())
+                    .ifPresent(context.output()::talk);
+        }
+    }
+
+    private static String emptied(Preview preview) {
+        return MaintenanceView.andMore(
+                String.join(", ", preview.emptied()),
+                preview.emptiedTotal() - preview.emptied().size());
+    }
+
+    private void warn(String text) {
+        context.output().talk("warning: " + text);
+    }
+}
