@@ -41,7 +41,8 @@ final class RecordedDataTest {
     private static final Pattern CHANGED_BY_RESTORE = Pattern.compile(CHANGING + "|epochId|epochOrdinal|held");
 
     private static final String RESTRICTED = "node-restricted";
-    private static final List<String> WITHOUT_JSON = List.of("checker", "help", "tour");
+    /** These print no JSON, or need a keeper in place of a node. */
+    private static final List<String> WITHOUT_JSON = List.of("checker", "help", "keeper", "tour");
 
     @TempDir
     private Path folder;

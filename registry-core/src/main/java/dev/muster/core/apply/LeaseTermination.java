@@ -154,7 +154,8 @@ record LeaseTermination(
                     .setSession(session);
             if (instanceEvent == EventType.EVENT_TYPE_INSTANCE_EXPIRED) {
                 // The keeper of a host is exempt, but its loss is planned too.
-                MaintenanceRecord planned = draft.maintenance.isEmpty() ? null : draft.maintenance.around(instance);
+                MaintenanceRecord planned =
+                        draft.maintenance.isEmpty() ? null : draft.maintenance.covering(key, instance.hosts());
                 event.setMaintenance(planned);
                 KeeperEvents.instanceExpired(draft, instance, cause, planned);
             }

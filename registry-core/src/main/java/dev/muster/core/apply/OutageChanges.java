@@ -46,7 +46,7 @@ final class OutageChanges {
     private static boolean ends(Draft draft, InstanceName key, EventDraft event) {
         InstanceRecord instance = draft.catalog.instance(key);
         if (draft.outages.contains(key)) {
-            return instance != null || event.type() == EventType.EVENT_TYPE_LOSS_ACKNOWLEDGED;
+            return (instance != null && instance.serving()) || event.type() == EventType.EVENT_TYPE_LOSS_ACKNOWLEDGED;
         }
         return instance != null && instance.serving() && !Coverage.isExempt(instance);
     }

@@ -53,6 +53,8 @@ final class DeadServicesTest extends FleetFixture {
         pass(THREE_DAYS);
         register(instance("web/2", "h").setStatus(Status.STATUS_STARTING), 0);
         deregister("web/2");
+        register(instance("web/1", "h").setStatus(Status.STATUS_STARTING), 0);
+        deregister("web/1");
 
         assertThat(down()).containsExactly("web");
     }

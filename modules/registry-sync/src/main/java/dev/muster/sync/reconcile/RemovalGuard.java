@@ -66,7 +66,7 @@ final class RemovalGuard {
     void removes(Owner owner, ServiceInstance before) {
         removedOfOwner.add(owner);
         removedOfService.add(serviceOf(before.key()));
-        if (serves(before)) {
+        if (before.status() == InstanceStatus.UP) {
             losingServers.add(serviceOf(before.key()));
         }
     }
