@@ -10,6 +10,7 @@ import dev.muster.client.EventLog;
 import dev.muster.client.EventPair;
 import dev.muster.client.EventQuery;
 import dev.muster.client.EventStream;
+import dev.muster.client.InstanceSelector;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.InstanceUpdate;
 import dev.muster.client.Key;
@@ -122,6 +123,7 @@ final class ClientApi {
                 Map.entry(Consistency.class, Consistency.LINEARIZABLE),
                 Map.entry(EventPair.Name.class, new EventPair.Name("owner", "pair")),
                 Map.entry(EventQuery.class, EventQuery.all()),
+                Map.entry(InstanceSelector.class, InstanceSelector.parse("!canary")),
                 Map.entry(InstanceStatus.class, InstanceStatus.UP),
                 Map.entry(InstanceUpdate.class, InstanceUpdate.none().weight(7)),
                 Map.entry(Key.class, Key.of(1_000)),

@@ -3,6 +3,7 @@ package dev.muster.client;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -94,6 +95,7 @@ public interface ServiceView extends AutoCloseable {
 
     /** Like {@link #select(String)}, with a parsed selector. */
     default ServiceView select(InstanceSelector selector) {
+        Objects.requireNonNull(selector, "selector");
         return selector.selectsAll() ? this : new SelectedView(this, selector);
     }
 

@@ -72,7 +72,6 @@ final class MaintenanceChanges {
                 .setConfirmed(request.getConfirmed() || entry.getRecord().getConfirmed())
                 .setStartMillis(goesOn ? entry.getRecord().getStartMillis() : now)
                 .setEndMillis(request.getDurationMillis() == 0 ? 0 : now + request.getDurationMillis())
-                .setConfirmed(request.getConfirmed() || entry.getRecord().getConfirmed())
                 .addAllAliases(extent.aliasesOf(scope))
                 .build();
         if (extent.withWorkers() && !entry.getCoversWorkers()) {
