@@ -34,7 +34,12 @@ final class ConsoleTriageTest {
     @Test
     @ClusterTest(embedded = true, nodes = 1, settings = "http.hosts=worst.example.com")
     void oneLossOfFortyIsNoIncidentAndOneServingOfTwentyComesFirst(TestCluster cluster) throws Exception {
-        register(cluster, "cache", 39, 39);
+        register(cluster, "cache", 37, 37);
+        // Before the first loss, which a new instance would replace.
+        MortalHost second =
+                cluster.closedWithCluster(new MortalHost(cluster.node(1), "10.0.9.1", Duration.ofSeconds(2)));
+        second.register("default", "cache", "z-2", "", "");
+        second.register("default", "cache", "z-3", "", "");
         lose(cluster, "10.0.8.1", "z-1");
         Browser browser = BROWSER.open(cluster.node(1), "");
         browser.awaitText("1 service is slightly degraded.");
@@ -43,7 +48,7 @@ final class ConsoleTriageTest {
                 .isEmpty();
         check(browser, "minor");
 
-        lose(cluster, "10.0.9.1", "z-2", "z-3");
+        second.die();
         browser.awaitTexts(
                 ".health.warn .level.warn", "1 service is slightly degraded. 1 host has lost several instances.");
         browser.awaitTexts(".loss .level.bad, .tile .level.bad", "Host 10.0.9.1: 2 instances", "10.0.9.1");
