@@ -63,7 +63,9 @@ class ReserveTest {
         FakeSession stream = session();
         issue(stream);
         done(fetched);
-        take(keys, 17);
+        // On the loop, which would otherwise size the reserve by whatever part of these numbers it sees used.
+        done(CompletableFuture.supplyAsync(() -> take(keys, 16), muster.loop::execute));
+        take(keys, 1);
         stream.end(ErrorMapper.error(Reason.REASON_SESSION_UNKNOWN, "session 11 ended"));
         node.kill();
         muster.loop.skip(MINUTE);
