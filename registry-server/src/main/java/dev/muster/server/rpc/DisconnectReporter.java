@@ -106,7 +106,11 @@ public final class DisconnectReporter implements ServerInterceptor {
 
         @Override
         public void close(Status status, Metadata trailers) {
-            report = null;
+            // The close of the client also cancels the call to the leader, whose end can overtake onCancel.
+            BooleanSupplier closedByClient = getAttributes().get(CLOSED_BY_CLIENT);
+            if (closedByClient == null || !closedByClient.getAsBoolean()) {
+                report = null;
+            }
             super.close(status, trailers);
         }
     }
