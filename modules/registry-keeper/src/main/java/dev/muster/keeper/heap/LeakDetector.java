@@ -29,6 +29,9 @@ public final class LeakDetector {
     private static final double NOISE = 0.05;
 
     private static final int SLOW_RISES = 3;
+    /** The number of soft references also varies without a cache. So it rises in about half of the measurements. */
+    private static final int MAX_SOFT_RISES_PER_RISE = 2;
+
     private static final long HORIZON_MILLIS = 120_000;
     private static final long MIN_GAP_MILLIS = 4_000;
     private static final long MIN_BACKOFF_MILLIS = 10_000;
@@ -46,7 +49,12 @@ public final class LeakDetector {
     /** The highest measurement since the live data last shrank. */
     private @Nullable Measurement peak;
 
+    /** The measurements with growth that new soft references cannot explain. */
     private int rises;
+    /** The other measurements with growth. */
+    private int softRises;
+
+    private int risesInARow;
     /** The sum of the growth in consecutive measurements. */
     private double growthInARow;
     /** The pace of the last growth, as the time in which it would fill an empty heap. */
@@ -148,7 +156,13 @@ public final class LeakDetector {
         peak = now;
         backoffMillis = MIN_BACKOFF_MILLIS;
         grewSoftly = (now.softReferences() - before.softReferences()) * SOFT_ENTRY >= growth;
-        rises = grewSoftly ? 0 : rises + 1;
+        if (grewSoftly) {
+            softRises++;
+            risesInARow = 0;
+        } else {
+            rises++;
+            risesInARow++;
+        }
 
         long millis = now.millis() - before.millis();
         double millisPerHeap = millis / (growth * now.level() / now.live());
@@ -156,12 +170,17 @@ public final class LeakDetector {
         lastMillisPerHeap = millisPerHeap;
         growthInARow = grewSoftly ? 0 : growthInARow + growth;
         boolean fast = sustained && growthInARow >= NOISE && (1 - now.level()) * millisPerHeap <= HORIZON_MILLIS;
-        if ((fast && now.level() >= NEARLY_FULL) || (rises >= SLOW_RISES && now.level() >= FULL)) {
+        if ((fast && now.level() >= NEARLY_FULL) || (keepsRising() && now.level() >= FULL)) {
             leak = Optional.of("live data grew from " + Math.round(100 * before.live()) + "% to "
                     + Math.round(100 * now.live()) + "% in " + millis / 1000 + " s");
         }
         // Aims slightly above the threshold, so that the next histogram can decide.
         return OptionalLong.of((long) (Math.max(step, NEARLY_FULL + GROWTH / 2 - now.level()) * millisPerHeap));
+    }
+
+    private boolean keepsRising() {
+        return risesInARow >= SLOW_RISES
+                || (!grewSoftly && rises >= SLOW_RISES && softRises <= MAX_SOFT_RISES_PER_RISE * rises);
     }
 
     private void forgetIfShrunk(double level) {
@@ -171,6 +190,8 @@ public final class LeakDetector {
             softCache |= grewSoftly;
             peak = null;
             rises = 0;
+            softRises = 0;
+            risesInARow = 0;
             growthInARow = 0;
             followUp = NEVER;
             leak = Optional.empty();

@@ -30,6 +30,22 @@ final class LeakDetectorTest {
         assertThat(histograms).isLessThan(16);
     }
 
+    /** The JDK and frameworks create and drop some soft references all the time. */
+    @Test
+    void slowLeakIsReportedAlthoughTheNumberOfSoftReferencesVaries() {
+        softReferences = second -> 500 + 20 * (histograms % 2);
+
+        assertThat(firstReport(second -> 0.2 + 0.78 * second / 3500).orElseThrow())
+                .isBetween(3000, 3300);
+    }
+
+    @Test
+    void softCacheIsNotReportedAlthoughOtherSoftReferencesAreDropped() {
+        softReferences = second -> 500 + 10 * histograms - 15 * (histograms / 4);
+
+        assertThat(firstReport(second -> 0.2 + 0.78 * second / 3600)).isEmpty();
+    }
+
     @Test
     void busyHeapIsRarelyPausedAndNeverReported() {
         Random random = new Random(1);
