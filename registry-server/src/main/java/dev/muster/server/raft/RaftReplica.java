@@ -35,7 +35,6 @@ import dev.muster.server.storage.DurableMark;
 import dev.muster.server.storage.StorageException;
 import dev.muster.v1.Result;
 import dev.muster.v1.StatusResponse;
-import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
@@ -767,32 +766,10 @@ public final class RaftReplica implements Replica {
     private void closeRatis() {
         // Closing the division closes the log. After that, Ratis only waits for idle event loops, by default for
         // seconds.
-        closeWithin(GROUP_CLOSE_MILLIS, division());
-        closeWithin(TRANSPORT_CLOSE_MILLIS, server);
+        BoundedClose.within(GROUP_CLOSE_MILLIS, division());
+        BoundedClose.within(TRANSPORT_CLOSE_MILLIS, server);
         connector.close();
         LogSyncTimes.removeListener(memberId());
-    }
-
-    /**
-     * Closes a part of Ratis on another thread and waits for a limited time, because Ratis may wait for its own threads
-     * for up to a day. An interrupt makes it continue. All data is durable before this call.
-     */
-    private static void closeWithin(long millis, Closeable part) {
-        Thread closing = BackgroundTasks.daemonThreads("muster-raft-close").newThread(() -> {
-            try {
-                part.close();
-            } catch (IOException e) {
-                LOG.warn("stopping: {}", e.toString());
-            }
-        });
-        closing.start();
-        try {
-            closing.join(millis);
-            closing.interrupt();
-            closing.join(millis);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     private RaftGroupMemberId memberId() {

@@ -13,6 +13,7 @@ import dev.muster.server.replica.Peer;
 import dev.muster.v1.Result;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -120,6 +121,25 @@ final class PeerAppenderTest {
                 int attempts = simulated.refusedEntries.get();
                 assertThat(attempts)
                         .isLessThanOrEqualTo(1 + (int) ((System.nanoTime() - start) / PeerAppender.RETRY_NANOS));
+            }
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void idleLeaderSendsWhatAFollowerHasLost() throws Exception {
+        try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.options())) {
+            RaftReplica leader = group.replica(group.awaitLeader());
+            try (SimulatedFollower simulated = new SimulatedFollower(disconnectFollower(group))) {
+                write(leader, "confirmed");
+                long next = leader.division().getRaftLog().getNextIndex();
+                await().until(() -> Arrays.stream(leader.division().getInfo().getFollowerMatchIndices())
+                        .allMatch(index -> index == next - 1));
+
+                simulated.next = 1;
+
+                await().until(() -> simulated.next >= next);
+                assertThat(simulated.firstIndexes).contains(1L);
             }
         }
     }

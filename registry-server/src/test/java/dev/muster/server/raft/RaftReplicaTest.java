@@ -20,6 +20,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -48,6 +54,36 @@ final class RaftReplicaTest {
                     get(group.replica(node).awaitRevision(revision));
                 }
             }
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void followerAcceptsEntriesAfterAFailedAppend() throws Exception {
+        try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.options())) {
+            RaftReplica leader = group.replica(group.awaitLeader());
+            RaftReplica follower = group.replica((group.leader() + 1) % 3);
+            Result before = get(leader.submit(RaftGroupFixture.register("orders", "before")));
+            get(follower.awaitRevision(before.getRegister().getHeader().getRevision()));
+            RaftServer.Division division = follower.division();
+            TermIndex last = division.getRaftLog().getLastEntryTermIndex();
+            AppendEntriesRequestProto ofAnEarlierTerm = AppendEntriesRequestProto.newBuilder()
+                    .setServerRequest(RaftRpcRequestProto.newBuilder()
+                            .setRequestorId(leader.division().getId().toByteString())
+                            .setReplyId(division.getId().toByteString())
+                            .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(
+                                    division.getGroup().getGroupId())))
+                    .setLeaderTerm(last.getTerm())
+                    .setPreviousLog(last.toProto())
+                    .addEntries(LogEntryProto.newBuilder().setIndex(last.getIndex() + 1))
+                    .build();
+            assertThatThrownBy(() -> get(division.getRaftServer().appendEntriesAsync(ofAnEarlierTerm)))
+                    .hasStackTraceContaining("Entry term less than");
+
+            Result after = get(leader.submit(RaftGroupFixture.register("orders", "after")));
+
+            assertThat(follower.awaitRevision(after.getRegister().getHeader().getRevision()))
+                    .succeedsWithin(Duration.ofSeconds(Hang.SECONDS));
         }
     }
 
