@@ -157,7 +157,8 @@ final class HostMaintenanceTest {
     }
 
     private void startProcessesOfHost() throws IOException, InterruptedException {
-        String hold = "services register orders/%s --hold --endpoint=http://" + HOST + ":%d";
+        // A command gives up its first registration after 5 s, which five processes that start at once can exceed.
+        String hold = "services register orders/%s --hold --timeout=1m --endpoint=http://" + HOST + ":%d";
         keeperHost.manifest("unit", """
                 argv: [/bin/sleep, 1000]
                 register: {service: orders, endpoints: {http: {host: %s, port: %d, protocol: http}}}
