@@ -110,6 +110,7 @@ final class HostsServiceIT {
                                 rack.muster("status", "--endpoints", endpoints).text())
                         .as(() -> log("delta"))
                         .contains("backup in delta:/backups: last good one"));
+        assertThat(log("delta")).doesNotContain("no performance counters");
     }
 
     private String log(String host) {
