@@ -287,7 +287,7 @@ final class RegularBackupsTest {
             var unused = CompletableFuture.runAsync(
                     process::destroyForcibly,
                     CompletableFuture.delayedExecutor(LONGEST_WAIT.toSeconds(), TimeUnit.SECONDS));
-            assertThat(output.readLine()).endsWith(" failed, next attempt in 10 min: File too large");
+            assertThat(output.readLine()).endsWith(" failed, next attempt in 10 s: File too large");
             assertThat(files()).isEmpty();
         } finally {
             process.destroyForcibly();

@@ -21,6 +21,7 @@ public record BackupPlan(Duration every, int keep, Optional<Path> program) {
 
     private static final int RETRIES_PER_INTERVAL = 10;
     private static final Duration MIN_RETRY = Duration.ofSeconds(1);
+    private static final Duration FIRST_RETRY = Duration.ofSeconds(10);
     private static final Duration MAX_RETRY = Duration.ofMinutes(10);
 
     private static final Duration MAX_PROGRAM_TIME = Duration.ofHours(1);
@@ -63,9 +64,10 @@ public record BackupPlan(Duration every, int keep, Optional<Path> program) {
         return max(every, MIN_ROUND_TIME);
     }
 
-    /** Returns the pause after a failure. */
-    Duration retry() {
-        return min(max(every.dividedBy(RETRIES_PER_INTERVAL), MIN_RETRY), MAX_RETRY);
+    /** Returns the pause after this number of failures in a row. The first one is often only a failover or a busy host. */
+    Duration retry(int failures) {
+        Duration longest = min(max(every.dividedBy(RETRIES_PER_INTERVAL), MIN_RETRY), MAX_RETRY);
+        return min(FIRST_RETRY.multipliedBy(1L << Math.min(failures - 1, Integer.SIZE)), longest);
     }
 
     /** Returns the time until the next backup is due: zero or less if it is due now. */

@@ -37,6 +37,7 @@ public final class RegularBackups {
     private final RegularBackupRegistration registration;
     private final ExecutorService worker = Executors.newSingleThreadExecutor(task -> new Thread(task, "backup-round"));
     private Result last = new Result(Optional.empty(), 0, "");
+    private int failuresInARow;
 
     private RegularBackups(
             BackupContext context,
@@ -103,10 +104,12 @@ public final class RegularBackups {
         last = result.join();
         registration.report(last);
         if (last.problem().isEmpty()) {
+            failuresInARow = 0;
             return awaitNext();
         }
-        context.log(now() + " failed, next attempt in " + DurationText.rough(plan.retry()) + ": " + last.problem());
-        return awaitStopOr(new CompletableFuture<>(), plan.retry());
+        Duration pause = plan.retry(++failuresInARow);
+        context.log(now() + " failed, next attempt in " + DurationText.rough(pause) + ": " + last.problem());
+        return awaitStopOr(new CompletableFuture<>(), pause);
     }
 
     /** Waits until a backup is due, or the cluster has another epoch. Returns whether to stop. */

@@ -17,7 +17,7 @@ final class BackupPlanTest {
     @ParameterizedTest
     @CsvSource({"1s, PT1S", "30s, PT3S", "1h, PT6M", "24h, PT10M", "365d, PT10M"})
     void retriesComeSoonButNotTooOften(String every, Duration retry) {
-        assertThat(plan(every).retry()).isEqualTo(retry);
+        assertThat(plan(every).retry(Integer.MAX_VALUE)).isEqualTo(retry);
     }
 
     @ParameterizedTest
@@ -41,6 +41,12 @@ final class BackupPlanTest {
     void aProgramMayRunForAnHourOrAnInterval() {
         assertThat(plan("24h").programTime()).isEqualTo(Duration.ofHours(1));
         assertThat(plan("10m").programTime()).isEqualTo(Duration.ofMinutes(10));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"24h, 1, 10s", "24h, 2, 20s", "24h, 6, 320s", "24h, 7, 10m", "20s, 1, 2s"})
+    void pauseDoublesWithEachFailure(String every, int failures, String pause) {
+        assertThat(plan(every).retry(failures)).isEqualTo(DurationText.require(pause));
     }
 
     private static BackupPlan plan(String every) {
