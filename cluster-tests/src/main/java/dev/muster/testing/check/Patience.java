@@ -31,6 +31,9 @@ public final class Patience {
     /** After the ttl of a lease, until its instances are gone: one second, and the two that an election takes. */
     public static final Duration EXPIRY = Duration.ofSeconds(3);
 
+    /** What a restore adds to the ttl of a lease. */
+    public static final Duration RESTORE_GRACE = Duration.ofSeconds(15);
+
     /** For this time after a release, a lock that is watched stays free while others wait in its queue. */
     public static final Duration TURN = Duration.ofMillis(500);
 

@@ -118,6 +118,11 @@ final class Deadlines {
         queue.clear();
     }
 
+    /** Renews these leases as if their keep-alives arrived at this time. */
+    void renew(LongPredicate ids, long arrival) {
+        entries.values().stream().filter(entry -> ids.test(entry.id)).forEach(entry -> entry.renew(arrival));
+    }
+
     /** Gives each lease this time back, but no more than a renewal would. */
     void refund(long nanos, long now) {
         entries.values().forEach(entry -> entry.renew(Math.min(now, entry.deadline - entry.ttlNanos + nanos)));

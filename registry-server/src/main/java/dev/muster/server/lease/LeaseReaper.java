@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.lease;
 
+import dev.muster.core.Locks;
 import dev.muster.core.RegistryState;
 import dev.muster.core.event.EventRecord;
 import dev.muster.core.event.EventRing;
@@ -49,6 +50,7 @@ import org.jspecify.annotations.Nullable;
  *       so the outcome is certain once the barrier is applied.
  *   <li>If the process was suspended, it received no keep-alives in that time. The reaper extends every lease by that
  *       time.
+ *   <li>The leases of a backup get more time, in each term that begins during the pause of the locks.
  *   <li>No lease expires while a fleet of clients is reconnecting; {@link ReconnectStorm} limits that time.
  *   <li>No lease expires while the client port is unreachable; {@link ExpiryPause} limits that time.
  * </ul>
@@ -60,6 +62,9 @@ public final class LeaseReaper implements ReplicaListener {
 
     /** The number of leases in one command: far below the limit of the registry, and applied quickly. */
     static final int MAX_BATCH = 1_000;
+
+    /** Owners cannot renew the leases of a backup. They first have to find the new cluster, open a session and register again. */
+    private static final Duration RESTORE_GRACE = Duration.ofSeconds(15);
 
     /** Shorter than the restart of a node. */
     private static final Duration MEMBER_CHECK_INTERVAL = Duration.ofSeconds(1);
@@ -345,9 +350,13 @@ public final class LeaseReaper implements ReplicaListener {
     }
 
     private void scan(RegistryState state) {
+        boolean isRestored = state.leases().get(Locks.PAUSE_LEASE) != null && deadlines.get(Locks.PAUSE_LEASE) == null;
         deadlines.retain(id -> state.leases().get(id) != null);
         for (Lease lease : state.leases().all()) {
             put(state, lease);
+        }
+        if (isRestored) {
+            deadlines.renew(id -> id != Locks.PAUSE_LEASE, loop.nanos() + RESTORE_GRACE.toNanos());
         }
         processedEpoch = state.epochId();
         processedSequence = state.events().lastSequence();

@@ -3,8 +3,12 @@ package dev.muster.server.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.core.Limits;
+import dev.muster.core.Locks;
 import dev.muster.core.event.EventRecord;
 import dev.muster.internal.v1.Command;
+import dev.muster.internal.v1.Genesis;
+import dev.muster.internal.v1.TermStarted;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.Replicas;
 import dev.muster.server.replica.ScriptedReplica;
@@ -58,6 +62,35 @@ final class LeaseReaperTest {
         assertThat(real.state().catalog().instanceCount()).isZero();
         assertThat(expiries()).hasSize(1);
         assertThat(expired).hasValue(1);
+    }
+
+    @Test
+    void leasesOfABackupWaitForTheirOwnersButThePauseOfLocksDoesNot() {
+        Replicas.registered(replica, "orders", "a", Replicas.granted(replica, TTL));
+        loop.advance(TICKS);
+        Genesis.Builder restored = Genesis.newBuilder()
+                .setClusterId("restored")
+                .setEpochId(7)
+                .setEpochOrdinal(1)
+                .setFeatureLevel(Limits.FEATURE_LEVEL)
+                .setSettings(real.state().settings())
+                .setLockPauseMillis(TTL);
+        real.submit(Command.newBuilder()
+                        .setTermStarted(
+                                TermStarted.newBuilder().setNode(real.node()).setGenesis(restored))
+                        .build())
+                .join();
+        loop.advance(TICKS);
+        assertThat(exists(Locks.PAUSE_LEASE)).isTrue();
+        long later = Replicas.granted(replica, TTL);
+
+        loop.advance(ALMOST_TTL.plus(TICKS));
+        assertThat(exists(Locks.PAUSE_LEASE)).isFalse();
+        assertThat(exists(later)).isFalse();
+        loop.advance(Duration.ofSeconds(14));
+        assertThat(real.state().catalog().instanceCount()).isOne();
+        loop.advance(Duration.ofSeconds(1));
+        assertThat(real.state().catalog().instanceCount()).isZero();
     }
 
     @Test

@@ -136,12 +136,16 @@ final class Judge {
 
     /** The last keep-alive of a killed process comes before its end. The last moment of each listing stands for a lookup. */
     private Optional<LeaseHistory> leaseAfterKill(RegistrationHistory registration, List<Listing> listings) {
+        Periods listed = conditions.listed(registration.key(), listings);
+        boolean followsRestore = conditions.restores().stream()
+                .anyMatch(restore ->
+                        !listed.within(new Span(restore, Span.OPEN)).spans().isEmpty());
         return Optional.ofNullable(observations.kills.get(registration.client()))
                 .map(killed -> new LeaseHistory(
                         registration.key(),
-                        registration.ttl(),
+                        registration.ttl().plus(followsRestore ? Patience.RESTORE_GRACE : Duration.ZERO),
                         List.of(new LeaseHistory.KeepAlive(killed, killed, false)),
-                        conditions.listed(registration.key(), listings).within(new Span(killed, end)).spans().stream()
+                        listed.within(new Span(killed, end)).spans().stream()
                                 .map(span -> new LeaseHistory.Lookup(span.until(), span.until(), true))
                                 .toList()));
     }
