@@ -66,6 +66,10 @@ final class MemoryRecoveryTest {
 
     @Test
     void instanceThatRanOutOfHeapIsReplacedByALargerOne() throws Exception {
+        Path logs = Files.createDirectories(host.data().resolve("logs"));
+        for (String log : List.of("orders.log", "orders+2.log")) {
+            Files.writeString(logs.resolve(log), "an earlier process\n");
+        }
         unit("auto", 3, "200ms");
         host.start();
         long old = host.awaitReady("orders");
@@ -418,6 +422,11 @@ final class MemoryRecoveryTest {
                         "heap.hprof.gz"))
                 .allSatisfy(part -> assertThat(bundle.resolve(part)).isNotEmptyFile());
         assertThat(bundle.resolve("bundle.json")).content().contains("-Xmx56m");
+        assertThat(List.of("log.txt", "new-instance.log"))
+                .allSatisfy(log -> assertThat(bundle.resolve(log))
+                        .content()
+                        .contains("ready ")
+                        .doesNotContain("an earlier process"));
     }
 
     /** A new JVM may find the attach socket of an earlier process with the same process id, and deletes it first. */

@@ -22,11 +22,14 @@ public record DiagnosedProcess(
         long pid,
         JvmConsole console,
         boolean heapDump,
-        Optional<Path> log,
-        Optional<Path> newLog,
+        Optional<Log> log,
+        Optional<Log> newLog,
         Map<String, String> texts,
         Map<String, String> facts,
         List<String> secrets) {
     /** Replaces the id of an ended process, which another process may have now. */
     public static final long ENDED = 0;
+
+    /** A log file, which has the output of earlier processes before the offset {@code start}. */
+    public record Log(Path file, long start) {}
 }

@@ -194,15 +194,15 @@ public final class Diagnostics {
         }
     }
 
-    private static void copyEnd(Path log, OutputStream out) throws IOException {
-        try (FileChannel channel = FileChannel.open(log, StandardOpenOption.READ)) {
-            copy(channel.position(Math.max(0, channel.size() - MAX_LOG_BYTES)), out);
+    private static void copyEnd(DiagnosedProcess.Log log, OutputStream out) throws IOException {
+        try (FileChannel channel = FileChannel.open(log.file(), StandardOpenOption.READ)) {
+            copy(channel.position(Math.max(log.start(), channel.size() - MAX_LOG_BYTES)), out);
         }
     }
 
-    private static void copyStart(Path log, OutputStream out) throws IOException {
-        try (FileChannel channel = FileChannel.open(log, StandardOpenOption.READ)) {
-            copy(channel, out);
+    private static void copyStart(DiagnosedProcess.Log log, OutputStream out) throws IOException {
+        try (FileChannel channel = FileChannel.open(log.file(), StandardOpenOption.READ)) {
+            copy(channel.position(log.start()), out);
         }
     }
 

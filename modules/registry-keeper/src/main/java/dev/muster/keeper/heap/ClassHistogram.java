@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  *
  * @param liveBytes the size of all reachable objects, including softly reachable ones
  * @param softReferences the number of soft references. Subclasses are recognized by "Soft" in their names
- * @param largest a text of at most 300 characters that names the largest classes
+ * @param largest a text of at most 500 characters that names the largest classes, and the next ones outside the JDK
  */
 public record ClassHistogram(long liveBytes, long softReferences, String largest) {
     /** The diagnostic command. It stops the JVM for a full collection and a walk of the heap. */
@@ -25,13 +25,17 @@ public record ClassHistogram(long liveBytes, long softReferences, String largest
             "boolean");
     private static final int NAMED_CLASSES = 5;
     private static final int MAX_TEXT_CHARS = 300;
+    private static final int OTHER_CLASSES = 3;
+    private static final int MAX_OTHER_CHARS = 200;
 
     /** Parses the rows, which are sorted by size; empty if there are none. */
     public static Optional<ClassHistogram> parse(String output) {
         long live = 0;
         long soft = 0;
         int rows = 0;
+        int otherRows = 0;
         StringBuilder largest = new StringBuilder();
+        StringBuilder others = new StringBuilder();
         for (String line : output.lines().toList()) {
             Matcher row = ROW.matcher(line);
             // Fillers are the gaps that a collection has left.
@@ -42,12 +46,21 @@ public record ClassHistogram(long liveBytes, long softReferences, String largest
             live += bytes;
             soft += SOFT.matcher(row.group(4)).find() ? Long.parseLong(row.group(1)) : 0;
             if (rows++ < NAMED_CLASSES) {
-                String entry = (largest.isEmpty() ? "largest classes: " : ", ")
-                        + name(row.group(4), row.group(3).length()) + " " + size(bytes);
-                largest.append(largest.length() + entry.length() <= MAX_TEXT_CHARS ? entry : "");
+                append(largest, "largest classes: ", row, MAX_TEXT_CHARS);
+            } else if (!line.contains(" (java.") && !line.contains(" (jdk.") && otherRows++ < OTHER_CLASSES) {
+                append(others, "; next outside the JDK: ", row, MAX_OTHER_CHARS);
             }
         }
-        return rows == 0 ? Optional.empty() : Optional.of(new ClassHistogram(live, soft, largest.toString()));
+        return rows == 0
+                ? Optional.empty()
+                : Optional.of(
+                        new ClassHistogram(live, soft, largest.append(others).toString()));
+    }
+
+    private static void append(StringBuilder list, String heading, Matcher row, int maxChars) {
+        String entry = (list.isEmpty() ? heading : ", ")
+                + name(row.group(4), row.group(3).length()) + " " + size(Long.parseLong(row.group(2)));
+        list.append(list.length() + entry.length() <= maxChars ? entry : "");
     }
 
     private static String name(String element, int dimensions) {

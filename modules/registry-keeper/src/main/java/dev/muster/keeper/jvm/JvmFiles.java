@@ -56,6 +56,18 @@ public final class JvmFiles {
         return Files.isDirectory(path(process, "root"));
     }
 
+    /** The uid of the process, if the host has no name for it. */
+    public static Optional<String> uidWithoutName(ProcessId process) {
+        try {
+            Path folder = path(process, "");
+            String uid = Files.getAttribute(folder, "unix:uid").toString();
+            // Java uses the number in place of a missing name.
+            return Optional.of(uid).filter(Files.getOwner(folder).getName()::equals);
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
     /** Whether the process has released its program, as it does at its end and for a moment during {@code exec}. */
     public static boolean isEnding(ProcessId process) {
         return PROC.read(process.pid(), "cmdline").isEmpty();

@@ -3,6 +3,7 @@ package dev.muster.keeper.memory;
 
 import dev.muster.config.FileProblem;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +14,15 @@ public record LogExcerpt(Path log, LogPosition start) {
 
     public static LogExcerpt from(Path log) {
         return new LogExcerpt(log, LogPosition.endOf(log));
+    }
+
+    /** Where the excerpt begins now; 0 if the log is unreadable, which its reader will report. */
+    long offset() {
+        try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {
+            return start.findIn(file);
+        } catch (IOException e) {
+            return 0;
+        }
     }
 
     /** Stack frames after the first two of a trace are left out, because they would displace the message. */

@@ -13,7 +13,7 @@ import java.util.zip.CRC32;
  * @param checksum the checksum of the last bytes before the position
  */
 public record LogPosition(long offset, long checksum) {
-    static final LogPosition START = new LogPosition(0, 0);
+    public static final LogPosition START = new LogPosition(0, 0);
 
     /** Stands for the end that the log has when it is first opened. */
     static final LogPosition END = new LogPosition(-1, 0);

@@ -41,17 +41,18 @@ public record MemoryError(
                 + site.map(at -> " in " + at.describe()).orElse(""));
     }
 
-    /** The facts for the description of a bundle. */
+    /** The facts for the description of a bundle. What an early detection does not have is "none". */
     public Map<String, String> facts() {
+        String noSite = early ? "none" : "unknown";
         return Map.of(
                 "kind",
                 kind.name(),
                 "site",
-                site.map(ErrorSite::toString).orElse("unknown"),
+                site.map(ErrorSite::toString).orElse(noSite),
                 "site_source",
-                site.map(at -> at.source().name()).orElse("unknown"),
+                site.map(at -> at.source().name()).orElse(noSite),
                 "thrown_at",
-                thrownAt.toString(),
+                early ? "none" : thrownAt.toString(),
                 "seen_at",
                 seenAt.toString(),
                 "early",

@@ -23,7 +23,8 @@ import java.util.TreeMap;
  *
  * @param unit the name of the unit
  * @param name the name of the bundle in the archive
- * @param newLog the log file of the process that replaces it, if both run at once
+ * @param logStart where the output of the process begins in its log
+ * @param newLog the output of the process that replaces it, if both run at once
  * @param manifest the manifest of the unit, as text
  * @param facts the facts for the description of the bundle
  * @param secrets the values that no text of the bundle shows
@@ -31,13 +32,14 @@ import java.util.TreeMap;
 public record MemoryErrorBundle(
         String unit,
         String name,
-        Optional<Path> newLog,
+        LogPosition logStart,
+        Optional<LogExcerpt> newLog,
         String manifest,
         Map<String, String> facts,
         List<String> secrets) {
 
     /** The beginning of a histogram, which has the largest classes. */
-    private static final int HISTOGRAM_BYTES = 8 << 10;
+    private static final int HISTOGRAM_BYTES = 32 << 10;
 
     /** Collects the diagnostics, stores them in the archive, and returns the largest classes. Blocks. */
     String store(IncidentArchive archive, WatchedJvm.Context context, Optional<WatchedJvm> watched, Path log)
@@ -59,8 +61,15 @@ public record MemoryErrorBundle(
                 found -> texts.putAll(found.heap().files(context.clock().instant())));
         watched.ifPresent(found -> texts.putAll(found.leaks().files()));
         long pid = context.processes().isAlive(process) ? process.pid() : DiagnosedProcess.ENDED;
-        DiagnosedProcess target =
-                new DiagnosedProcess(pid, console, true, Optional.of(log), newLog, texts, facts, secrets);
+        DiagnosedProcess target = new DiagnosedProcess(
+                pid,
+                console,
+                true,
+                Optional.of(locate(new LogExcerpt(log, logStart))),
+                newLog.map(MemoryErrorBundle::locate),
+                texts,
+                facts,
+                secrets);
         IncidentArchive.Draft draft = archive.create(unit, name);
         try {
             new Diagnostics(context.clock(), System::nanoTime).collect(draft.folder(), target, archive::refusal);
@@ -73,12 +82,17 @@ public record MemoryErrorBundle(
         }
     }
 
+    private static DiagnosedProcess.Log locate(LogExcerpt excerpt) {
+        return new DiagnosedProcess.Log(excerpt.log(), excerpt.offset());
+    }
+
     private static Optional<String> largestClasses(Path histogram) throws IOException {
         if (!Files.exists(histogram)) {
             return Optional.empty();
         }
         try (InputStream in = Files.newInputStream(histogram)) {
-            return ClassHistogram.parse(new String(in.readNBytes(HISTOGRAM_BYTES), StandardCharsets.UTF_8))
+            String text = new String(in.readNBytes(HISTOGRAM_BYTES), StandardCharsets.UTF_8);
+            return ClassHistogram.parse(text.substring(0, text.lastIndexOf('\n') + 1))
                     .map(ClassHistogram::largest);
         }
     }

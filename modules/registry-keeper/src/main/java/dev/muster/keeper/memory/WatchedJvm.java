@@ -37,6 +37,7 @@ final class WatchedJvm implements Closeable {
     private static final Duration TRACE_DELAY = Duration.ofMillis(200);
 
     private static final Duration RECENT_LOG = Duration.ofSeconds(5);
+    private static final String NO_COUNTERS = "no performance counters, so a full heap is seen only at its error";
 
     /**
      * What all JVMs below one root share.
@@ -243,10 +244,18 @@ final class WatchedJvm implements Closeable {
         if (sample.isPresent()) {
             return context.early() ? leaks.limitation(sample.get()) : "";
         }
-        return settled
-                ? "no performance counters, so a full heap is seen only at its error"
-                        + " (expected: neither -XX:-UsePerfData nor -XX:+PerfDisableSharedMem, and a writable /tmp)"
-                : "";
+        if (!settled) {
+            return "";
+        }
+        // The cause is looked up once, because that may ask a directory server.
+        return limitation.startsWith(NO_COUNTERS)
+                ? limitation
+                : NO_COUNTERS
+                        + JvmFiles.uidWithoutName(process())
+                                .map(uid -> " (a JVM publishes them only if its user has a name: add uid " + uid
+                                        + " to /etc/passwd, and restart the unit)")
+                                .orElse(
+                                        " (expected: neither -XX:-UsePerfData nor -XX:+PerfDisableSharedMem, and a writable /tmp)");
     }
 
     /** The sizes that options and counters show without an answer of the JVM. */

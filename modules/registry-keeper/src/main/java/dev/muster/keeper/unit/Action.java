@@ -2,6 +2,7 @@
 package dev.muster.keeper.unit;
 
 import dev.muster.reserved.IncidentType;
+import java.util.Optional;
 
 /** What the keeper has to do for a unit, after it has stored the decision. */
 sealed interface Action {
@@ -13,7 +14,8 @@ sealed interface Action {
     record RecordIncident(IncidentType type, String name, String text) implements Action {}
 
     /** Write the bundle of the old process, and report that with {@link Replacement#diagnosed}. */
-    record Diagnose(Replacement replacement, MemoryIncident incident) implements Action {}
+    record Diagnose(Replacement replacement, MemoryIncident incident, Optional<UnitProcess> successor)
+            implements Action {}
 
     /** Keep the last lines of the program that has made a deployment fail, before another process writes to the log. */
     record QuoteLog() implements Action {}

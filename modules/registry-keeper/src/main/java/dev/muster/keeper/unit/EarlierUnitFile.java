@@ -63,6 +63,7 @@ final class EarlierUnitFile {
                 manifest.source(),
                 stored.memory().sizes(),
                 WatchMark.adopted(reported, context.log(manifest.unit(), process.slot())),
+                null,
                 launch,
                 null,
                 false,

@@ -2,6 +2,8 @@
 package dev.muster.keeper.unit;
 
 import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.memory.LogExcerpt;
+import dev.muster.keeper.memory.LogPosition;
 import dev.muster.keeper.memory.MemoryErrorBundle;
 import dev.muster.keeper.memory.MemoryWatch;
 import dev.muster.keeper.memory.Observation;
@@ -152,14 +154,16 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
     }
 
     /** Writes the bundle of this process on a worker thread, and returns what it shows. */
-    CompletableFuture<String> diagnose(Replacement replacement, MemoryIncident incident) {
+    CompletableFuture<String> diagnose(MemoryIncident incident, Optional<UnitProcess> successor) {
         Manifest manifest = process.manifest();
         Map<String, String> facts = new TreeMap<>(incident.facts());
         facts.replaceAll((name, fact) -> secrets.hideIn(fact));
         MemoryErrorBundle bundle = new MemoryErrorBundle(
                 manifest.unit(),
                 incident.name(),
-                Optional.of(context.log(manifest.unit(), 1 - process.slot())).filter(log -> replacement.overlaps()),
+                process.logStart().orElse(LogPosition.START),
+                successor.flatMap(next ->
+                        next.logStart().map(start -> new LogExcerpt(context.log(manifest.unit(), next.slot()), start))),
                 manifest.source().text(),
                 facts,
                 secrets.values());

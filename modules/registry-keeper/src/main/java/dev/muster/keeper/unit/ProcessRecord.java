@@ -2,6 +2,7 @@
 package dev.muster.keeper.unit;
 
 import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.memory.LogPosition;
 import dev.muster.keeper.memory.MemoryOption;
 import dev.muster.keeper.memory.WatchMark;
 import dev.muster.keeper.process.PidFile;
@@ -33,6 +34,7 @@ record ProcessRecord(
      * @param manifest the manifest that has started it
      * @param sizes the grown sizes that it got
      * @param mark the memory errors that are handled
+     * @param logStart where its output begins; null if that is unknown
      * @param launch tells its pid file from a stale one
      * @param variables the digest of its files of variables
      * @param isStillListed whether its drain waits for the registry and the routes
@@ -43,6 +45,7 @@ record ProcessRecord(
             Manifest.Source manifest,
             Map<MemoryOption, Long> sizes,
             WatchMark mark,
+            @Nullable LogPosition logStart,
             PidFile.Launch launch,
             @Nullable String variables,
             boolean isStillListed,

@@ -331,7 +331,7 @@ final class UnitKeeper implements Unit {
             Replacement replacement = diagnose.replacement();
             whenDone(
                     observer(replacement.old())
-                            .diagnose(replacement, diagnose.incident())
+                            .diagnose(diagnose.incident(), diagnose.successor())
                             .exceptionally(failure -> "the bundle is incomplete: " + failure.getMessage()),
                     replacement::diagnosed);
         }

@@ -5,6 +5,7 @@ import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.RunningManifest;
 import dev.muster.keeper.memory.JvmFacts;
 import dev.muster.keeper.memory.LaunchCommand;
+import dev.muster.keeper.memory.LogPosition;
 import dev.muster.keeper.memory.MemoryOption;
 import dev.muster.keeper.memory.Observation;
 import dev.muster.keeper.memory.SizeOptions;
@@ -48,6 +49,7 @@ final class UnitProcess {
     private Map<String, Integer> ports;
     private String claim;
     private PidFile.Launch launch;
+    private @Nullable LogPosition logStart;
     private JvmFacts jvm = JvmFacts.NONE;
     private @Nullable String failure;
     private Instant keptUntil = Instant.MIN;
@@ -75,6 +77,7 @@ final class UnitProcess {
         this.manifest = phase == Phase.DOWN ? loaded : RunningManifest.of(details.manifest(), loaded);
         this.sizes = details.sizes();
         this.launch = details.launch();
+        this.logStart = details.logStart();
         this.variables = details.variables();
         this.isStillListed = details.isStillListed();
         this.awaitsCalls = details.awaitsCalls();
@@ -92,7 +95,15 @@ final class UnitProcess {
                 ports,
                 claim,
                 new ProcessRecord.Details(
-                        phase, manifest.source(), sizes, error.mark(), launch, variables, isStillListed, awaitsCalls));
+                        phase,
+                        manifest.source(),
+                        sizes,
+                        error.mark(),
+                        logStart,
+                        launch,
+                        variables,
+                        isStillListed,
+                        awaitsCalls));
     }
 
     long start() {
@@ -101,6 +112,11 @@ final class UnitProcess {
 
     int slot() {
         return slot;
+    }
+
+    /** Where its output begins in its log; empty before its launch, and if a release up to 0.5.0 has started it. */
+    Optional<LogPosition> logStart() {
+        return Optional.ofNullable(logStart);
     }
 
     Manifest manifest() {
@@ -250,6 +266,7 @@ final class UnitProcess {
     void launching(PidFile.Launch newLaunch, WatchMark mark, String newVariables) {
         variables = newVariables;
         launch = newLaunch;
+        logStart = mark.log();
         error.add(List.of(), mark, since);
     }
 

@@ -85,6 +85,7 @@ final class UnitProcesses {
                     manifest.source(),
                     sizes.apply(manifest),
                     WatchMark.NONE,
+                    null,
                     PidFile.Launch.UNKNOWN,
                     null,
                     false,
@@ -191,7 +192,12 @@ final class UnitProcesses {
     private void diagnose(Replacement running, MemoryIncident incident, Instant now) {
         UnitProcess old = running.old();
         if (running.beginDiagnosis(now)) {
-            actions.accept(new Action.Diagnose(running, incident));
+            actions.accept(new Action.Diagnose(
+                    running,
+                    incident,
+                    all().stream()
+                            .filter(process -> process.slot() != old.slot())
+                            .findFirst()));
         }
         running.diagnosis().ifPresent(diagnosis -> {
             old.release();

@@ -63,8 +63,8 @@ final class DiagnosticsTest {
                     child.process().pid(),
                     jvm::run,
                     true,
-                    Optional.of(child.log()),
-                    Optional.of(newLog),
+                    Optional.of(new DiagnosedProcess.Log(child.log(), 0)),
+                    Optional.of(new DiagnosedProcess.Log(newLog, 0)),
                     Map.of("manifest.txt", "argv: [java]\n"),
                     Map.of("kind", "HEAP"),
                     List.of());
@@ -267,7 +267,15 @@ final class DiagnosticsTest {
     }
 
     private static DiagnosedProcess target(long pid, JvmConsole console, Optional<Path> log) {
-        return new DiagnosedProcess(pid, console, true, log, Optional.empty(), Map.of(), Map.of(), List.of());
+        return new DiagnosedProcess(
+                pid,
+                console,
+                true,
+                log.map(file -> new DiagnosedProcess.Log(file, 0)),
+                Optional.empty(),
+                Map.of(),
+                Map.of(),
+                List.of());
     }
 
     private static Map<String, Outcome> outcomes(List<Part> parts) {

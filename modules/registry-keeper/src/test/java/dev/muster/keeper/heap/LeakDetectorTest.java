@@ -147,6 +147,16 @@ final class LeakDetectorTest {
                         2100224, 5, "largest classes: byte[][] 2 MB, a.Cache$SoftEntry 2 KB, a.Software[] 1 KB"));
     }
 
+    @Test
+    void histogramAlsoNamesClassesOutsideTheJdk() {
+        String jdk = "1: 9 2097152 [B (java.base@25)\n".repeat(6);
+
+        assertThat(ClassHistogram.parse(jdk + "7: 5 2048 shop.Line\n8: 5 1024 shop.Order (shop@1)\n")
+                        .orElseThrow()
+                        .largest())
+                .endsWith("byte[] 2 MB; next outside the JDK: shop.Line 2 KB, shop.Order 1 KB");
+    }
+
     private OptionalInt firstReport(DoubleUnaryOperator live) {
         double level = 0;
         for (int second = 0; second < 3600; second++) {

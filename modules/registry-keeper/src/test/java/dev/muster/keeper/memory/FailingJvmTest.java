@@ -101,7 +101,25 @@ final class FailingJvmTest {
             assertThat(unit.awaitError().errors())
                     .extracting(MemoryError::describe)
                     .containsExactly(CAUSE);
-            await().until(() -> unit.watch.poll().jvm().limitation().startsWith("no performance counters"));
+            await().until(() -> unit.watch.poll().jvm().limitation().contains("-XX:+PerfDisableSharedMem"));
+        }
+    }
+
+    @Test
+    void userWithoutANameIsNamedAsTheCauseOfMissingCounters() throws IOException {
+        assumeTrue(System.getProperty("user.name").equals("root"), "needs root");
+        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+        for (Path jdk : ChildJvm.jdks()) {
+            try (WatchedScript unit = new WatchedScript(
+                    folder,
+                    jdk,
+                    "chmod -R a+rX .; exec setpriv --reuid 54321 --regid 54321 --clear-groups"
+                            + " java -Xmx32m $MAIN die-later")) {
+                assertThat(await().until(
+                                        () -> unit.watch.poll().jvm().limitation(),
+                                        text -> text.startsWith("no performance counters")))
+                        .contains("add uid 54321 to /etc/passwd");
+            }
         }
     }
 

@@ -67,7 +67,7 @@ final class WatchedScript implements AutoCloseable {
     /** Stores a bundle, and returns the largest classes. */
     String storeBundle() {
         return watch.storeBundle(
-                new MemoryErrorBundle("a", "m1", Optional.empty(), "argv", Map.of(), List.of()),
+                new MemoryErrorBundle("a", "m1", LogPosition.START, Optional.empty(), "argv", Map.of(), List.of()),
                 IncidentArchive.open(folder.resolve("bundles"), ArchiveBounds.DEFAULT, InstantSource.system()));
     }
 
