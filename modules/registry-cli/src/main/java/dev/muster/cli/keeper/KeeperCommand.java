@@ -238,19 +238,54 @@ public final class KeeperCommand {
         request.addProperty("limit", limit);
         JsonObject answer = socket().send(request);
         context.output().list(IncidentView.COLUMNS, IncidentView.incidents(answer), () -> answer);
+        IncidentView.lastMemoryError(answer).map(HeapReport::hint).ifPresent(context.output()::printMessage);
         return ExitCode.OK.number();
     }
 
     @Command(name = "incident", header = "Prints an incident and the path of the incident bundle.")
     int incident(@Parameters(paramLabel = "ID", description = "The id, as 'incidents' shows it.") String id) {
-        JsonObject request = newRequest("incident", null);
-        request.addProperty("id", id);
-        JsonObject answer = socket().send(request);
+        JsonObject answer = findIncident(id);
         Output output = context.output();
         output.list(IncidentView.COLUMNS, IncidentView.incidents(answer), () -> answer);
         String bundle = answer.get("bundle").getAsString();
         output.printMessage(bundle.isEmpty() ? "it has no bundle" : "bundle: " + bundle);
+        if (HeapReport.hasDump(bundle)) {
+            output.printMessage(HeapReport.hint(id));
+        }
         return ExitCode.OK.number();
+    }
+
+    @Command(
+            name = "heap",
+            header = "Shows what holds the memory in the heap dump of an incident.",
+            description =
+                    "Prints the fields and classes that lead to most of the heap, and no values. The analysis runs in "
+                            + "this command; a path needs no keeper.")
+    int heap(
+            @Parameters(
+                            paramLabel = "ID|PATH",
+                            description =
+                                    "The id of an incident, the folder of a bundle, or a file *.hprof or *.hprof.gz.")
+                    String source) {
+        boolean isPath = source.contains("/")
+                || source.endsWith(".hprof")
+                || source.endsWith(".gz")
+                || Files.exists(Path.of(source));
+        String path = isPath ? source : findIncident(source).get("bundle").getAsString();
+        if (path.isEmpty()) {
+            throw new CliException(
+                    ExitCode.REFUSED,
+                    "incident " + source + " has no bundle (expected: a memory error whose replacement has ended,"
+                            + " and whose bundle is still kept)");
+        }
+        HeapReport.print(Path.of(path), context.output());
+        return ExitCode.OK.number();
+    }
+
+    private JsonObject findIncident(String id) {
+        JsonObject request = newRequest("incident", null);
+        request.addProperty("id", id);
+        return socket().send(request);
     }
 
     /** Waits only if the keeper names the start to wait for, which keepers of releases up to 0.2.0 do not. */

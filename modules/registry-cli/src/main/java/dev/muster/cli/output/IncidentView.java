@@ -3,6 +3,7 @@ package dev.muster.cli.output;
 
 import com.google.gson.JsonObject;
 import java.util.List;
+import java.util.Optional;
 
 /** Formats the incidents of a keeper as table rows. The input is the JSON answer of the keeper. Stateless. */
 public final class IncidentView {
@@ -19,5 +20,13 @@ public final class IncidentView {
     /** Returns the incidents in an answer of the keeper. */
     public static List<JsonObject> incidents(JsonObject answer) {
         return UnitView.objects(answer, "incidents");
+    }
+
+    /** Returns the id of the newest replacement after a memory error that has ended. */
+    public static Optional<String> lastMemoryError(JsonObject answer) {
+        return incidents(answer).stream()
+                .filter(incident -> UnitView.text(incident, "type").equals("MEMORY_ERROR_WITH_RESTART_AFTER"))
+                .map(incident -> UnitView.text(incident, "id"))
+                .reduce((older, newer) -> newer);
     }
 }

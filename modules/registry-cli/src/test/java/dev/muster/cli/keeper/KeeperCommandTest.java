@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.cli.Shell;
 import dev.muster.cli.Shell.Run;
+import dev.muster.cli.heap.SampleDump;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.StandardProtocolFamily;
@@ -202,6 +203,40 @@ final class KeeperCommandTest {
         assertThat(orders).contains("{\"do\":\"incident\",\"id\":\"orders.2\"}");
         answer = INCIDENTS.replace("]}", "],\"bundle\":\"\"}");
         assertThat(run("keeper", "incident", "orders.2").messages()).isEqualTo("it has no bundle\n");
+    }
+
+    @Test
+    void incidentLeadsToWhatHoldsTheMemory() throws IOException {
+        Path dump = Files.write(folder.resolve("heap.hprof.gz"), SampleDump.gzip(SampleDump.of("A\nLL", 1)));
+        answer = INCIDENTS
+                .replace("GAVE_UP", "MEMORY_ERROR_WITH_RESTART_AFTER")
+                .replace("]}", "],\"bundle\":\"" + folder + "\"}");
+
+        assertThat(run("keeper", "incidents").messages()).endsWith("muster keeper heap orders.2\n");
+        assertThat(run("keeper", "incident", "orders.2").messages()).endsWith("muster keeper heap orders.2\n");
+        assertThat(run("keeper", "heap", "orders.2").data()).isEqualTo("""
+                SHARE       SIZE  OBJECTS  HOLDER
+                 100%  256 bytes        1  static shop.Node.A\\nLL: shop.Node[]
+                  91%  232 bytes        1   shop.Node
+                  84%  216 bytes        1    next: byte[]
+                """);
+        orders.clear();
+        assertThat(run("keeper", "heap", dump.toString(), "-w", "simple").data())
+                .endsWith("3\t216\t1\tnext\tbyte[]\n");
+        assertThat(run("keeper", "heap", folder.toString(), "-w", "json").data())
+                .contains("\"reference\": \"next\"");
+        assertThat(orders).isEmpty();
+    }
+
+    @Test
+    void missingHeapDumpIsExplained() throws IOException {
+        answer = INCIDENTS.replace("]}", "],\"bundle\":\"\"}");
+        Path text = Files.writeString(folder.resolve("log.txt"), "a line of a log, and no dump");
+
+        assertThat(run("keeper", "heap", "orders.2").messages()).contains("orders.2 has no bundle");
+        assertThat(run("keeper", "heap", folder.toString()).messages()).contains("bundle.json says why");
+        assertThat(run("keeper", "heap", text.toString()).messages()).contains("log.txt: not a heap dump");
+        assertThat(run("keeper", "heap", "missing.hprof").exitCode()).isEqualTo(4);
     }
 
     @Test

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.heap;
+
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The objects that are reached through the same fields and classes. Holders form a tree, whose top is the whole heap. The tables and nodes
+ * of a collection count as that collection, so paths look like the source code. Not thread-safe.
+ */
+public final class Holder {
+    private static final int MAX_DEPTH = 64;
+    private static final Step DEEPER = new Step("deeper objects", "");
+    private static final Pattern COLLECTION = Pattern.compile(
+            "java\\.util\\.(concurrent\\.)?[\\w$]*(Map|Set|List|Queue|Deque|Vector|Hashtable)(N|1|12)?");
+
+    private record Step(String reference, String className) {}
+
+    private final @Nullable Holder parent;
+    private final Step step;
+    private final int depth;
+    private final boolean isCollection;
+    private final Map<Step, Holder> children = new LinkedHashMap<>(2);
+    private long objects;
+    private long bytes;
+
+    /** Creates the top. */
+    Holder() {
+        this(null, new Step("", ""));
+    }
+
+    private Holder(@Nullable Holder parent, Step step) {
+        this.parent = parent;
+        this.step = step;
+        this.depth = parent == null ? 0 : parent.depth + 1;
+        this.isCollection = COLLECTION.matcher(step.className()).matches();
+    }
+
+    /** The root or the field that leads here; empty for the contents of a collection or an array. */
+    public String reference() {
+        return step.reference();
+    }
+
+    /** Empty if the objects have various classes. */
+    public String className() {
+        return step.className();
+    }
+
+    /** 1 for a root. */
+    public int depth() {
+        return depth;
+    }
+
+    public long objects() {
+        return objects;
+    }
+
+    /** The size of the objects, and of all below them. */
+    public long bytes() {
+        return bytes;
+    }
+
+    /** The holders below this one that have at least this size. Each is followed by its children, the largest first. */
+    public List<Holder> descendants(long minBytes) {
+        return children.values().stream()
+                .filter(child -> child.bytes >= minBytes)
+                .sorted(Comparator.comparingLong(Holder::bytes).reversed())
+                .flatMap(child -> Stream.concat(Stream.of(child), child.descendants(minBytes).stream()))
+                .toList();
+    }
+
+    /** Counts an object to which one of this holder refers, and returns its holder. */
+    Holder add(String reference, String className, long size) {
+        Holder holder = this;
+        if (!isCollection || !isPartOfCollection(className)) {
+            holder = next(new Step(isCollection ? "" : reference, className));
+            holder.objects++;
+        }
+        for (Holder each = holder; each != null; each = each.parent) {
+            each.bytes += size;
+        }
+        return holder;
+    }
+
+    private static boolean isPartOfCollection(String className) {
+        return className.equals("java.lang.Object[]")
+                || (className.startsWith("java.util.") && className.contains("$"));
+    }
+
+    private Holder next(Step next) {
+        if (depth >= MAX_DEPTH) {
+            return depth > MAX_DEPTH ? this : child(DEEPER);
+        }
+        Holder known = children.get(next);
+        return known != null ? known : recursion(next).orElseGet(() -> child(next));
+    }
+
+    /** A linked list or a tree would repeat its steps for ever. So the third use of a field in a path returns to the second. */
+    private Optional<Holder> recursion(Step next) {
+        Holder nearest = null;
+        for (Holder each = this; each != null && !next.reference().isEmpty(); each = each.parent) {
+            if (each.step.equals(next)
+                    && each.parent != null
+                    && each.parent.className().equals(className())) {
+                if (nearest != null) {
+                    return Optional.of(nearest);
+                }
+                nearest = each;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Holder child(Step next) {
+        return children.computeIfAbsent(next, key -> new Holder(this, key));
+    }
+}

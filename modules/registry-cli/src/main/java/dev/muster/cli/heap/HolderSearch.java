@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.heap;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Assigns each object of a dump to the shortest path of strong references that leads to it. Unlike a dominator tree, this also names a
+ * field for objects that two collections share. Not thread-safe.
+ */
+public final class HolderSearch {
+    private static final String THREAD_LOCAL_ENTRY = "java.lang.ThreadLocal$ThreadLocalMap$Entry";
+
+    private final ObjectGraph graph;
+    private final Holder heap = new Holder();
+    private final BitSet reached = new BitSet();
+
+    /** A value is shown below its {@link ThreadLocal}, whose field has a telling name, and not below its thread. */
+    private final Map<Integer, List<Integer>> threadLocalValues = new HashMap<>();
+
+    // The queue of a breadth-first search: objects and their holders.
+    private final int[] queue;
+    private final Holder[] holders;
+    private int head;
+    private int tail;
+
+    private HolderSearch(ObjectGraph graph) {
+        this.graph = graph;
+        this.queue = new int[graph.objects()];
+        this.holders = new Holder[graph.objects()];
+    }
+
+    /**
+     * Returns the holder of the whole heap.
+     *
+     * @param heapBytes the heap of this process
+     * @throws DumpException if the dump is truncated, damaged or too large
+     */
+    public static Holder analyse(DumpSource source, long heapBytes) throws IOException {
+        DumpIndex index = new DumpIndex();
+        HprofReader.read(source, index);
+        return new HolderSearch(ObjectGraph.read(source, index, heapBytes)).search(index);
+    }
+
+    private Holder search(DumpIndex index) {
+        findThreadLocalValues();
+        index.lastingRoots().forEach(root -> reach(heap, root.label(), graph.find(root.id())));
+        followReferences();
+        // These come later, because a method that happens to use a leaking collection is not its holder.
+        for (DumpIndex.Root root : index.otherRoots()) {
+            reach(heap, root.label(), graph.find(root.id()));
+            followReferences();
+        }
+        // A thread keeps a value even if nothing refers to its ThreadLocal.
+        for (int i = 0; i < tail; i++) {
+            if (isThreadLocalEntry(queue[i])) {
+                reach(holders[i], "value", graph.target(queue[i], "value"));
+                followReferences();
+            }
+        }
+        for (int object = reached.nextClearBit(0);
+                object < graph.objects();
+                object = reached.nextClearBit(object + 1)) {
+            heap.add("no strong path (soft or weak references, garbage, data of the JVM)", "", graph.bytes(object));
+        }
+        return heap;
+    }
+
+    private void findThreadLocalValues() {
+        for (int object = 0; object < graph.objects(); object++) {
+            if (isThreadLocalEntry(object)) {
+                threadLocalValues
+                        .computeIfAbsent(graph.target(object, "referent"), key -> new ArrayList<>())
+                        .add(graph.target(object, "value"));
+            }
+        }
+    }
+
+    private void followReferences() {
+        while (head < tail) {
+            int object = queue[head];
+            Holder holder = holders[head++];
+            if (!isThreadLocalEntry(object)) {
+                graph.forEachReference(object, (field, target) -> {
+                    if (field.isStrong()) {
+                        reach(holder, field.name(), target);
+                    }
+                });
+            }
+            for (int value : threadLocalValues.getOrDefault(object, List.of())) {
+                reach(holder, "value in a thread", value);
+            }
+        }
+    }
+
+    private void reach(Holder from, String reference, int object) {
+        if (object >= 0 && !reached.get(object)) {
+            reached.set(object);
+            queue[tail] = object;
+            holders[tail++] = from.add(reference, graph.className(object), graph.bytes(object));
+        }
+    }
+
+    private boolean isThreadLocalEntry(int object) {
+        return graph.className(object).equals(THREAD_LOCAL_ENTRY);
+    }
+}

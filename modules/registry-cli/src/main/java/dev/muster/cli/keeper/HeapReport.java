@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.keeper;
+
+import com.google.gson.JsonObject;
+import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.ExitCode;
+import dev.muster.cli.heap.DumpException;
+import dev.muster.cli.heap.Holder;
+import dev.muster.cli.heap.HolderSearch;
+import dev.muster.cli.output.Bytes;
+import dev.muster.cli.output.Columns;
+import dev.muster.cli.output.JsonFields;
+import dev.muster.cli.output.Output;
+import dev.muster.cli.output.TerminalText;
+import dev.muster.config.FileProblem;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
+
+/** Prints what holds the memory in a heap dump. Stateless. */
+final class HeapReport {
+    private static final String DUMP = "heap.hprof.gz";
+    private static final int MIN_PERCENT = 3;
+
+    private static final Columns<Holder> VALUES = Columns.<Holder>none()
+            .number("DEPTH", holder -> Integer.toString(holder.depth()))
+            .number("BYTES", holder -> Long.toString(holder.bytes()))
+            .number("OBJECTS", holder -> Long.toString(holder.objects()))
+            .text("REFERENCE", Holder::reference)
+            .text("CLASS", Holder::className);
+
+    private HeapReport() {}
+
+    static boolean hasDump(String bundle) {
+        return !bundle.isEmpty() && Files.exists(Path.of(bundle, DUMP));
+    }
+
+    /** The sentence that leads from an incident to this report. */
+    static String hint(String incident) {
+        return TerminalText.line("to see what holds the memory: muster keeper heap " + incident);
+    }
+
+    /** Analyses a dump, or that in the folder of a bundle. */
+    static void print(Path path, Output output) {
+        if (Files.isDirectory(path) && Files.notExists(path.resolve(DUMP))) {
+            throw new CliException(
+                    ExitCode.REFUSED,
+                    path + " has no heap dump (expected: " + DUMP + "); in a bundle, bundle.json says why");
+        }
+        Holder heap = analyse(Files.isDirectory(path) ? path.resolve(DUMP) : path);
+        List<Holder> holders = heap.descendants(heap.bytes() * MIN_PERCENT / 100);
+        output.list(
+                output.isTable() ? tree(heap.bytes()) : VALUES,
+                holders,
+                () -> new JsonFields()
+                        .number("bytes", heap.bytes())
+                        .array("holders", holders.stream().map(HeapReport::json).toList())
+                        .toObject());
+        output.printMessage("the heap has about " + Bytes.human(heap.bytes())
+                + "; each line holds the indented ones below it; holders of less than " + MIN_PERCENT
+                + "% are left out");
+    }
+
+    private static Holder analyse(Path dump) {
+        try {
+            if (!Files.readAttributes(dump, BasicFileAttributes.class).isRegularFile()) {
+                throw CliException.invalid(dump.toString(), "a regular file, because it is read several times");
+            }
+            return HolderSearch.analyse(
+                    () -> Files.newInputStream(dump), Runtime.getRuntime().maxMemory());
+        } catch (DumpException e) {
+            throw new CliException(ExitCode.ERROR, dump + ": " + e.getMessage(), e);
+        } catch (IOException e) {
+            throw new CliException(
+                    e instanceof NoSuchFileException ? ExitCode.REFUSED : ExitCode.ERROR,
+                    dump + ": " + FileProblem.reason(e),
+                    e);
+        }
+    }
+
+    private static Columns<Holder> tree(long heapBytes) {
+        return Columns.<Holder>none()
+                .number("SHARE", holder -> Math.round(100.0 * holder.bytes() / heapBytes) + "%")
+                .number("SIZE", holder -> Bytes.human(holder.bytes()))
+                .number("OBJECTS", holder -> Long.toString(holder.objects()))
+                .text(
+                        "HOLDER",
+                        holder -> " ".repeat(holder.depth() - 1)
+                                + holder.reference()
+                                + (holder.reference().isEmpty()
+                                                || holder.className().isEmpty()
+                                        ? ""
+                                        : ": ")
+                                + holder.className());
+    }
+
+    private static JsonObject json(Holder holder) {
+        return new JsonFields()
+                .number("depth", holder.depth())
+                .number("bytes", holder.bytes())
+                .number("objects", holder.objects())
+                .text("reference", holder.reference())
+                .text("class", holder.className())
+                .toObject();
+    }
+}
