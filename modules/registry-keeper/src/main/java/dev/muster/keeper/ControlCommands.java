@@ -21,6 +21,7 @@ import dev.muster.keeper.rollout.Operations;
 import dev.muster.keeper.unit.KeeperContext;
 import dev.muster.keeper.unit.Unit;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,6 +33,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -51,6 +53,7 @@ final class ControlCommands {
     private final RolloutCommands rollouts;
     private final IncidentJournal journal;
     private final IncidentArchive archive;
+    private final Function<String, Path> failedLogs;
     private final Executor loop;
     private final InstantSource clock;
     private final Supplier<String> registry;
@@ -67,6 +70,7 @@ final class ControlCommands {
         this.rollouts = new RolloutCommands(config, units, operations, context);
         this.journal = context.journal();
         this.archive = context.archive();
+        this.failedLogs = context::failedLog;
         this.loop = context.loop();
         this.clock = context.clock();
         this.registry = registry;
@@ -89,6 +93,7 @@ final class ControlCommands {
                                 request, "gets its configured memory sizes at its next start", Unit::resetMemory));
             case "reload" -> withUnit(request, () -> reload(request));
             case "log" -> withUnit(request, () -> log(request));
+            case "failed-log" -> withUnit(request, () -> failedLog(request));
             case "incidents" -> incidents(request);
             case "incident" -> incident(request);
             case "apply" -> rollouts.apply(request);
@@ -99,7 +104,8 @@ final class ControlCommands {
             default ->
                 throw new IllegalArgumentException(
                         "do: " + command + " (expected: ps, start, stop, restart, pause, resume, reset-memory, "
-                                + "reload, log, incidents, incident, apply, replace, progress, cancel, " + "shutdown)");
+                                + "reload, log, failed-log, incidents, incident, apply, replace, progress, cancel, "
+                                + "shutdown)");
         };
     }
 
@@ -233,6 +239,19 @@ final class ControlCommands {
             answer.add("hidden", JSON.toJsonTree(secrets));
             return answer;
         });
+    }
+
+    /** The file has no secrets, and outlasts a new unit that has failed. A copy without one does not end the command for the others. */
+    private JsonObject failedLog(JsonObject request) {
+        String name = requiredText(request, "unit");
+        Path file = failedLogs.apply(name);
+        JsonObject answer = new JsonObject();
+        if (!name.contains("/") && Files.exists(file)) {
+            answer.addProperty("file", file.toString());
+        } else {
+            answer.addProperty("remark", onLoop(() -> unit(request).unit()) + " has no log of a failed deployment");
+        }
+        return answer;
     }
 
     private JsonObject incidents(JsonObject request) {

@@ -229,7 +229,8 @@ final class Keeper implements AutoCloseable {
                 incident -> Optional.ofNullable(upload).ifPresent(IncidentUploader::wake),
                 guard,
                 new TreeMap<>(),
-                config.namespace());
+                config.namespace(),
+                !config.endpoints().isEmpty());
     }
 
     private static KeeperContext.RegistryAccess registryAccess(

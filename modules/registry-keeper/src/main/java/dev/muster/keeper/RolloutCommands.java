@@ -151,7 +151,9 @@ final class RolloutCommands {
                     .toList();
             Stream<String> advice = changes.stream()
                     .flatMap(change -> change.target().stream())
-                    .flatMap(target -> ManifestAdvice.about(target.manifest()).stream());
+                    .flatMap(target -> Stream.concat(
+                            ManifestAdvice.about(target.manifest()).stream(),
+                            inheritedGrowth(target.manifest()).stream()));
             answer.add(
                     "changes",
                     JSON.toJsonTree(changes.stream().map(RolloutCommands::json).toList()));
@@ -179,6 +181,16 @@ final class RolloutCommands {
     }
 
     // ---- on the event loop
+
+    private Optional<String> inheritedGrowth(Manifest target) {
+        return units.find(target.unit())
+                .flatMap(Unit::deployer)
+                .map(deployer -> deployer.grownOptions(target))
+                .filter(options -> !options.isEmpty())
+                .map(options -> target.unit() + " keeps " + String.join(" ", options)
+                        + " from an earlier memory error; after 'muster keeper reset-memory " + target.unit()
+                        + "', its next process has the configured size");
+    }
 
     /** The answer with which the client has to ask again. */
     private Optional<JsonObject> busy(JsonObject request) {
@@ -215,6 +227,7 @@ final class RolloutCommands {
                         .toList()));
         answer.addProperty("failure", rollout.failure().orElse(""));
         answer.add("log", JSON.toJsonTree(rollout.log()));
+        rollout.logHint().ifPresent(hint -> answer.addProperty("logHint", hint));
         return answer;
     }
 

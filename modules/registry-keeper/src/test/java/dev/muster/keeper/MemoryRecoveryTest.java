@@ -83,6 +83,9 @@ final class MemoryRecoveryTest {
         assertThat(flags(next)).contains("MaxHeapSize=" + (56L << 20));
         List<String> incidents = host.incidents("orders");
         assertThat(incidents).hasSize(2);
+        assertThat(host.command("{'do': 'replace', 'unit': 'orders', 'dryRun': true}")
+                        .toString())
+                .contains("orders keeps -Xmx56m", "reset-memory orders");
         assertThat(incidents.get(0)).startsWith(BEFORE).contains("HEAP", "pid " + old, "-Xmx56m instead of -Xmx48m");
         assertThat(incidents.get(1)).startsWith(AFTER).contains("OK: pid " + next, "pid " + old + " is gone");
         assertThat(incidents.get(1).split(" ", -1)[1])

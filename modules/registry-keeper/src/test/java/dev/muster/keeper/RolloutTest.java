@@ -76,6 +76,23 @@ final class RolloutTest {
     }
 
     @Test
+    void outputOfAFailedDeploymentIsSavedAloneAndWithoutSecrets() throws Exception {
+        host.unit("a", "argv: [/bin/sh, -c, 'echo former; exec sleep 1000']", "drain: 0s");
+        host.start();
+        host.awaitReady("a");
+        assertThat(host.command("{'do': 'failed-log', 'unit': 'a'}").keySet()).containsExactly("remark");
+        assertThat(host.command("{'do': 'failed-log', 'unit': 'b'}").keySet()).containsExactly("problem");
+
+        define("a", "bad", "environment-file: " + host.script("variables", "SECRET=first-password"));
+        assertThat(host.rollOut(APPLY)).contains("'muster keeper logs a --failed'");
+
+        assertThat(Path.of(host.command("{'do': 'failed-log', 'unit': 'a'}")
+                        .get("file")
+                        .getAsString()))
+                .hasContent("no database <hidden>");
+    }
+
+    @Test
     void invalidManifestChangesNothing() throws Exception {
         define("a", "v1");
         host.start();

@@ -176,7 +176,8 @@ final class TestHost {
                         progress -> !progress.get("state").getAsString().equals("running"));
         return end.get("state").getAsString().equals("done")
                 ? ""
-                : end.get("failure").getAsString() + " " + end.get("log");
+                : end.get("failure").getAsString() + " " + end.get("log")
+                        + (end.has("logHint") ? end.get("logHint").getAsString() : "");
     }
 
     List<String> names() {

@@ -11,6 +11,8 @@ import dev.muster.keeper.disk.ChecksummedFile;
 import dev.muster.keeper.process.TestSignals;
 import java.io.File;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -300,6 +302,25 @@ final class UnitKeeperTest {
                         "PWD",
                         "SHLVL",
                         "_");
+    }
+
+    @Tag("long")
+    @Test
+    void keeperWithARegistryTellsTheUnitItsService() throws Exception {
+        host.unit(
+                "a",
+                "argv: [/bin/sh, -c, 'echo as $MUSTER_LISTED_AS.; exec sleep 1000']",
+                "register: {service: orders, endpoints: {http: {host: 127.0.0.1, port: auto}}}");
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            host.start("127.0.0.1:" + silent.getLocalPort());
+            host.awaitReady("a");
+
+            await().atMost(TestHost.TIMEOUT).until(() -> host.log("a").contains("as "));
+            assertThat(host.log("a")).contains("as default/orders.");
+            assertThat(Stream.of("namespace", "service", "id")
+                            .map(field -> host.status("a").get(field).getAsString()))
+                    .containsExactly("default", "orders", "a");
+        }
     }
 
     @Tag("long")

@@ -41,4 +41,11 @@ public record LogExcerpt(Path log, LogPosition start) {
         }
         return List.copyOf(lines.subList(Math.max(0, lines.size() - count), lines.size()));
     }
+
+    /** The text, or its last bytes. */
+    public String text(int maxBytes) throws IOException {
+        try (LogFollower follower = new LogFollower(log, start)) {
+            return follower.tail(maxBytes);
+        }
+    }
 }

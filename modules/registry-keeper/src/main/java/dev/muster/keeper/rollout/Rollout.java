@@ -60,6 +60,7 @@ public final class Rollout {
     private Optional<Unit> changing = Optional.empty();
     private Optional<String> failure = Optional.empty();
     private List<String> log = List.of();
+    private Optional<String> logHint = Optional.empty();
 
     /** The former manifest of the present unit, while the registry decides on its new id. */
     private Optional<Manifest> beforeRename = Optional.empty();
@@ -114,6 +115,11 @@ public final class Rollout {
     /** The last lines of the program that has failed. */
     public List<String> log() {
         return log;
+    }
+
+    /** Says where its other lines are. */
+    public Optional<String> logHint() {
+        return logHint;
     }
 
     public void force() {
@@ -327,6 +333,9 @@ public final class Rollout {
         UnitDeployer deployer = unit.deployer().orElseThrow();
         if (!deployer.isDeploying() && !deployer.hasSucceeded()) {
             log = deployer.quotedLog();
+            logHint = deployer.savedLog()
+                    .map(file -> "its whole log, up to the last MiB: 'muster keeper logs " + unit.unit()
+                            + " --failed', or " + file);
             return fail(deployer.progress());
         }
         say(deployer.progress());

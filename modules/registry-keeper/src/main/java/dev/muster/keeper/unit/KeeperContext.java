@@ -46,6 +46,7 @@ import org.slf4j.LoggerFactory;
  * @param logs guards the logs of running processes
  * @param proxies the routes of each unit
  * @param namespace the namespace of units whose manifest does not set one
+ * @param hasRegistry whether the keeper has endpoints; without them it lists nothing
  */
 public record KeeperContext(
         Path data,
@@ -63,12 +64,18 @@ public record KeeperContext(
         Consumer<Incident> onIncident,
         LogGuard logs,
         Map<String, Routes> proxies,
-        String namespace) {
+        String namespace,
+        boolean hasRegistry) {
     private static final Logger LOG = LoggerFactory.getLogger(KeeperContext.class);
 
     /** The log file of the process in this slot. */
     Path log(String unit, int slot) {
         return data.resolve("logs").resolve(unit + (slot == 0 ? "" : "+2") + ".log");
+    }
+
+    /** The output of the program that has made the last failed deployment of a unit fail. */
+    public Path failedLog(String unit) {
+        return data.resolve("logs").resolve(unit + "+failed.log");
     }
 
     /** The log that a unit had last, according to its file. */

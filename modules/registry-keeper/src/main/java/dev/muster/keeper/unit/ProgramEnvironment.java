@@ -20,6 +20,9 @@ import java.util.stream.Stream;
  * @param prefix precedes each command, to change the user
  */
 record ProgramEnvironment(Map<String, String> variables, Optional<Account> account, List<String> prefix) {
+    /** Tells a library in the process which service it must leave to the keeper. */
+    static final String LISTED_AS_VARIABLE = "MUSTER_LISTED_AS";
+
     static ProgramEnvironment read(Manifest manifest) throws IOException {
         return of(manifest, EnvironmentFile.read(manifest.launch().environmentFiles()));
     }
@@ -32,6 +35,7 @@ record ProgramEnvironment(Map<String, String> variables, Optional<Account> accou
         } catch (IOException gone) {
             variables.putAll(actual);
             variables.remove(Launcher.MARK_VARIABLE);
+            variables.remove(LISTED_AS_VARIABLE);
         }
         variables.replaceAll(actual::getOrDefault);
         return of(manifest, variables);

@@ -1,19 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit;
 
+import dev.muster.config.FileProblem;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Template;
 import dev.muster.keeper.memory.LogExcerpt;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** What a rollout can do with a unit that has a process. Confined to the keeper's event loop. */
 public final class UnitDeployer {
+    private static final Logger LOG = LoggerFactory.getLogger(UnitDeployer.class);
     private static final int QUOTED_LINES = 20;
+    private static final int SAVED_BYTES = 1 << 20;
 
     private final UnitStateMachine machine;
     private final Deployments deployments;
@@ -25,6 +32,7 @@ public final class UnitDeployer {
     private Optional<Deployment> last;
     private Optional<LogExcerpt> output = Optional.empty();
     private List<String> quoted = List.of();
+    private Optional<Path> saved = Optional.empty();
 
     /** {@code act} stores and executes the decisions of the state machine. */
     UnitDeployer(
@@ -79,6 +87,7 @@ public final class UnitDeployer {
     public void deploy(Manifest target, DeploymentOptions options) {
         output = Optional.empty();
         quoted = List.of();
+        saved = Optional.empty();
         routes.refresh();
         last = Optional.of(deployments.begin(target, options, clock.instant()));
         act.run();
@@ -129,15 +138,39 @@ public final class UnitDeployer {
         return quoted;
     }
 
+    /** The file with the output of that program. */
+    public Optional<Path> savedLog() {
+        return saved;
+    }
+
+    /** The JVM options that a process of this manifest gets because of earlier memory errors. */
+    public List<String> grownOptions(Manifest target) {
+        return machine.grownSizesFor(target).entrySet().stream()
+                .map(size -> size.getKey().option(size.getValue()))
+                .sorted()
+                .toList();
+    }
+
     /** A program of the deployment is about to write to this log. */
     void launching(Path log) {
         output = Optional.of(LogExcerpt.from(log));
     }
 
     void quoteLog() {
+        output.ifPresent(this::save);
         quoted = output.stream()
                 .flatMap(excerpt -> excerpt.lastLines(QUOTED_LINES).stream())
                 .map(secrets::hideIn)
                 .toList();
+    }
+
+    /** In the log of the unit, other processes write before and after it. */
+    private void save(LogExcerpt excerpt) {
+        Path file = context.failedLog(deployed().unit());
+        try {
+            saved = Optional.of(Files.writeString(file, secrets.hideIn(excerpt.text(SAVED_BYTES))));
+        } catch (IOException e) {
+            LOG.warn("cannot copy the output of a failed deployment from {}: {}", excerpt.log(), FileProblem.text(e));
+        }
     }
 }

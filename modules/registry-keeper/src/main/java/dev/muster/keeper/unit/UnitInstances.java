@@ -33,10 +33,26 @@ final class UnitInstances {
         this.hasSecondId = hasSecondId;
         this.manifest = manifest;
         this.registry = registry;
-        this.namespace = manifest.listing()
+        this.namespace = namespaceOf(manifest, namespace);
+    }
+
+    /** The service in which the keeper lists a process, as {@code NAMESPACE/SERVICE}. */
+    static Optional<String> listedAs(Manifest manifest, KeeperContext context) {
+        return manifest.listing()
+                .filter(listing -> context.hasRegistry())
+                .map(listing -> namespaceOf(manifest, context.namespace()) + "/" + listing.service());
+    }
+
+    private static String namespaceOf(Manifest manifest, String otherwise) {
+        return manifest.listing()
                 .map(Listing::namespace)
                 .filter(named -> !named.isEmpty())
-                .orElse(namespace);
+                .orElse(otherwise);
+    }
+
+    /** Empty if the manifest registers nothing. */
+    Optional<InstanceKey> listedKey() {
+        return manifest.listing().map(this::key);
     }
 
     /** Sets the desired registration. */

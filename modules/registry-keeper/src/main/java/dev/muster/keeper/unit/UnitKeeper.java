@@ -162,6 +162,11 @@ final class UnitKeeper implements Unit {
                 routes.states(),
                 now());
         ProcessStatus.addTo(status, machine, manifest(), context.processes().totalMemory());
+        instances(serving).listedKey().ifPresent(key -> {
+            status.addProperty("namespace", key.namespace());
+            status.addProperty("service", key.service());
+            status.addProperty("id", key.id());
+        });
         status.addProperty("deployment", deployer.isDeploying() ? deployer.progress() : "");
         status.addProperty(
                 "announcing",

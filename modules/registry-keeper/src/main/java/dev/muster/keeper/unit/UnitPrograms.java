@@ -203,6 +203,8 @@ final class UnitPrograms {
         ProgramEnvironment environment =
                 known.isPresent() ? known.get() : secrets.add(ProgramEnvironment.read(manifest));
         Map<String, String> variables = environment.merge(manifest, ports);
+        UnitInstances.listedAs(manifest, context)
+                .ifPresent(service -> variables.put(ProgramEnvironment.LISTED_AS_VARIABLE, service));
         if (!marker.isEmpty()) {
             variables.put(Launcher.MARK_VARIABLE, marker);
         }

@@ -170,6 +170,10 @@ final class UnitStateMachine {
         return memory.grown().sizes();
     }
 
+    Map<MemoryOption, Long> grownSizesFor(Manifest target) {
+        return memory.grown().sizesFor(target);
+    }
+
     /** The number of the start whose process serves when all decisions are carried out. */
     long wantedStart() {
         return processes.all().stream()
