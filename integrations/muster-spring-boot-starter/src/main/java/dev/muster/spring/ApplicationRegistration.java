@@ -64,14 +64,20 @@ public final class ApplicationRegistration
         this.publisher = publisher;
         this.retryPause = retryPause;
         this.health = settings.health() ? InstanceStatus.STARTING : InstanceStatus.UP;
+        if (self.isListedByKeeper()) {
+            LOG.info(
+                    "the keeper registers this process as {} by its manifest, so the starter does not, and ignores muster.discovery.*;"
+                            + " muster.discovery.register=true lists it a second time",
+                    self.service());
+        }
     }
 
     @Override
     public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
+        ready = event.getState() == ReadinessState.ACCEPTING_TRAFFIC;
         if (!self.isRegistered()) {
             return;
         }
-        ready = event.getState() == ReadinessState.ACCEPTING_TRAFFIC;
         if (ready) {
             register();
         } else {
@@ -146,6 +152,11 @@ public final class ApplicationRegistration
      * without a registration.
      */
     public synchronized void report(InstanceStatus status) {
+        if (registration == null && self.isListedByKeeper()) {
+            LOG.warn(
+                    "the status {} has no effect, because the keeper registers this process; use 'muster services update'",
+                    status);
+        }
         requested = status;
         sendStatus();
     }
@@ -166,6 +177,11 @@ public final class ApplicationRegistration
         return Optional.ofNullable(registration);
     }
 
+    /** Whether the application accepts traffic, and relies on its keeper to list it. */
+    boolean servesUnderKeeper() {
+        return ready && running && self.isListedByKeeper();
+    }
+
     /** Drains the application and ends its registration. */
     public synchronized CompletableFuture<Void> deregister() {
         Registration ending = registration;
@@ -180,7 +196,7 @@ public final class ApplicationRegistration
     @Override
     public void start() {
         running = true;
-        if (ready) {
+        if (ready && self.isRegistered()) {
             register();
         }
     }

@@ -27,6 +27,9 @@ public final class OwnInstance {
     /** The path of Actuator that tools expect. */
     private static final String ACTUATOR_PATH = "/actuator";
 
+    /** The variable in which a keeper names the service that it registers for this process, as NAMESPACE/SERVICE. */
+    private static final String LISTED_AS = "MUSTER_LISTED_AS";
+
     private final MusterProperties properties;
     private final Environment environment;
     private final OwnAddress address;
@@ -46,8 +49,22 @@ public final class OwnInstance {
                 () -> environment.getProperty("spring.application.name", "application"));
     }
 
-    /** Whether the application is registered when it is ready. The switches of Spring Cloud apply as well. */
+    /** Whether the application registers itself when it is ready. */
     boolean isRegistered() {
+        return wantsToBeListed() && !isListedByKeeper();
+    }
+
+    /** Whether the application leaves its registration to the keeper that has started it. A second instance would get calls while the keeper tries or drains the process. */
+    public boolean isListedByKeeper() {
+        return wantsToBeListed()
+                && (properties.namespace() + "/" + service()).equals(environment.getProperty(LISTED_AS))
+                && !Binder.get(environment)
+                        .bind("muster.discovery.register", Boolean.class)
+                        .isBound();
+    }
+
+    /** The switches of Spring Cloud apply as well. */
+    boolean wantsToBeListed() {
         return properties.discovery().register()
                 && isOn("spring.cloud.discovery.enabled")
                 && isOn("spring.cloud.service-registry.auto-registration.enabled");
