@@ -84,10 +84,15 @@ final class TlsClusterTest {
             assertThatThrownBy(
                             () -> connect(Optional.of("client"), List.of(name)).writeDirect(Change.register(instance)))
                     .as(name)
+                    .hasMessageContainingAll(
+                            "certificate client is valid, but identifies no principal",
+                            "'muster access certificate PRINCIPAL client'")
                     .isInstanceOfSatisfying(
                             MusterException.class,
                             denied -> assertThat(denied.reason()).isEqualTo(MusterException.Reason.PERMISSION_DENIED));
         }
+        assertThatThrownBy(() -> connect(Optional.of("client"), names()).register(instance))
+                .hasMessageContainingAll("CONNECT", "identifies no principal");
         clientsWithoutACertificateAreToldWhatToConfigure();
 
         operator.access().setPrincipal("orders", List.of("keeper"));

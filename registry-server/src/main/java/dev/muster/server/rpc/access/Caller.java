@@ -3,6 +3,7 @@ package dev.muster.server.rpc.access;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.muster.core.Rejection;
 import dev.muster.core.access.AccessControl;
 import dev.muster.core.apply.AccessGate;
 import dev.muster.internal.v1.Stamp;
@@ -112,8 +113,21 @@ public final class Caller {
     public void checkPermission(AccessControl access, Message request) {
         String identity = identity();
         if (!(isNode && BackupFolders.areReadBy(request))) {
-            AccessGate.check(access, identity, request);
+            try {
+                AccessGate.check(access, identity, request);
+            } catch (Rejection denied) {
+                throw identity.isEmpty() && !certificate.isEmpty() && !isNode ? withUnknownCertificate(denied) : denied;
+            }
         }
+    }
+
+    /** Replaces the advice of the core, which does not know that the caller has a certificate. */
+    private Rejection withUnknownCertificate(Rejection denied) {
+        return Rejection.missingPermission(denied.error().getMessage().split(";", 2)[0]
+                + "; nothing was executed; the certificate " + certificate
+                + " is valid, but identifies no principal: ask an operator for"
+                + " 'muster access grant PRINCIPAL ROLE' and 'muster access certificate PRINCIPAL " + certificate
+                + "'");
     }
 
     /** The time until the credential of the caller expires; empty if it does not expire. */

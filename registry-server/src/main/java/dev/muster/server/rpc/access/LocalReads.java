@@ -47,7 +47,7 @@ public final class LocalReads {
         if (!wait.isZero()) {
             throw new ReplicaException(rates.exceededBy(account, wait));
         }
-        AccessGate.check(access, caller.identity(), REQUEST);
+        caller.checkPermission(access, REQUEST);
         dryRun.check(access, caller, REQUEST);
         return caller.identity();
     }
@@ -69,7 +69,8 @@ public final class LocalReads {
      * @throws RuntimeException with an error of the registry if the credentials are not valid or lack the permission
      */
     public void authorize(LocalCaller client, AccessControl access, Message request) {
-        AccessGate.check(access, identity(client), request);
+        checkCertificate(client);
+        Caller.of(client, node, authenticator).checkPermission(access, request);
     }
 
     /**

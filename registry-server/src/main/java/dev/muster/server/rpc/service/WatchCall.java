@@ -4,7 +4,6 @@ package dev.muster.server.rpc.service;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
 import dev.muster.core.access.AccessControl;
-import dev.muster.core.apply.AccessGate;
 import dev.muster.core.name.ServiceName;
 import dev.muster.core.validation.Validation;
 import dev.muster.response.Payload;
@@ -91,7 +90,7 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink {
         try {
             AccessControl rules = backend.replica().state().access();
             String identity = caller.identity();
-            AccessGate.check(rules, identity, WatchRequest.getDefaultInstance());
+            caller.checkPermission(rules, WatchRequest.getDefaultInstance());
             // The periodic check must not occupy the loop that sends all frames.
             if (!rules.equals(checkedRules) || !identity.equals(checkedIdentity)) {
                 checkedRules = rules;

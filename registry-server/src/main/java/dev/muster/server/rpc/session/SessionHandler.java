@@ -10,7 +10,6 @@ import com.google.protobuf.Message;
 import dev.muster.core.Limits;
 import dev.muster.core.Rejection;
 import dev.muster.core.access.AccessControl;
-import dev.muster.core.apply.AccessGate;
 import dev.muster.core.apply.CommandResult;
 import dev.muster.encoded.v1.EncodedClientFrame;
 import dev.muster.encoded.v1.EncodedServerFrame;
@@ -156,8 +155,7 @@ public final class SessionHandler implements StreamObserver<ByteString> {
     /** Ends the stream if the credentials of the caller are no longer valid, or if it may not use the session any more. */
     void checkAccess() {
         try {
-            AccessGate.check(
-                    dependencies.replica().state().access(), caller.identity(), ClientFrame.getDefaultInstance());
+            caller.checkPermission(dependencies.replica().state().access(), ClientFrame.getDefaultInstance());
         } catch (Rejection | ReplicaException denied) {
             end(Statuses.error(denied));
         }

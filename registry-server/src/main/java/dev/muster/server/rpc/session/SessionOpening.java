@@ -3,7 +3,6 @@ package dev.muster.server.rpc.session;
 
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
-import dev.muster.core.apply.AccessGate;
 import dev.muster.core.lease.Lease;
 import dev.muster.core.session.Session;
 import dev.muster.core.validation.Validation;
@@ -38,7 +37,7 @@ final class SessionOpening {
 
     CompletableFuture<Opened> open(ClientHello hello) {
         checkCluster(hello);
-        AccessGate.check(dependencies.replica().state().access(), caller.identity(), ClientFrame.getDefaultInstance());
+        caller.checkPermission(dependencies.replica().state().access(), ClientFrame.getDefaultInstance());
         if (hello.getGeneration() <= 0) {
             throw Rejection.invalid(
                     "hello.generation",
