@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -90,7 +91,7 @@ final class Program {
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setParameterExceptionHandler(this::reportInvalidCommandLine)
                 .setExecutionExceptionHandler(
-                        (problem, command, parsed) -> reportFailure(withWayToRead(problem, command)));
+                        (problem, command, parsed) -> reportFailure(withWayToRead(problem, command), words(command)));
     }
 
     /** Adds how to read without a leader, if the command can do that. */
@@ -136,14 +137,24 @@ final class Program {
         return message.substring(0, 1).toLowerCase(Locale.ROOT) + message.substring(1);
     }
 
-    /** Reports the failure of a command. */
+    private static List<String> words(CommandLine command) {
+        return Stream.of(command.getCommandSpec().qualifiedName().split(" ", -1))
+                .skip(1)
+                .toList();
+    }
+
     private int reportFailure(Exception problem) {
+        return reportFailure(problem, List.of());
+    }
+
+    /** Reports the failure of a command. */
+    private int reportFailure(Exception problem, List<String> command) {
         // Several threads can fail for lack of memory. OutOfMemoryHandler reports it once.
         MemoryShortage.in(problem).ifPresent(error -> {
             throw error;
         });
         CliException failure = ExitMapper.toCliException(problem);
-        console.printMessage(String.valueOf(failure.getMessage()));
+        console.printMessage(ExitMapper.withCheckFor(command, String.valueOf(failure.getMessage())));
         trace(problem);
         return failure.exitCode().number();
     }

@@ -6,6 +6,7 @@ import dev.muster.client.Key;
 import dev.muster.client.KeyLedger;
 import dev.muster.client.KeySet;
 import dev.muster.client.Keyspace;
+import dev.muster.client.KeyspaceDefinition;
 import dev.muster.client.KeyspaceDetails;
 import dev.muster.client.KeyspaceInfo;
 import dev.muster.client.KeyspaceOverview;
@@ -28,6 +29,7 @@ public final class FakeKeyspaces implements Keyspaces {
     public int step;
 
     boolean newOnesClosed;
+    boolean losesAnswers;
 
     private long first = 7;
 
@@ -108,5 +110,13 @@ public final class FakeKeyspaces implements Keyspaces {
             @Override
             public void close() {}
         };
+    }
+
+    @Override
+    public KeyspaceDetails create(KeyspaceDefinition definition) {
+        if (losesAnswers) {
+            throw new MusterException(MusterException.Reason.UNKNOWN_OUTCOME, MusterException.Fate.UNKNOWN, "lost");
+        }
+        return Keyspaces.super.create(definition);
     }
 }

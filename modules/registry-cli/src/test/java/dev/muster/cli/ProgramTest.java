@@ -200,6 +200,12 @@ final class ProgramTest {
     }
 
     @Test
+    void unknownOutcomeNamesTheCommandThatShowsIt() {
+        shell.muster.keyspaces.losesAnswers = true;
+        assertThat(shell.run("keys", "create", "invoice").messages()).contains("check with 'muster keys ls' before");
+    }
+
+    @Test
     void invalidVariableIsNamed() {
         shell.environment.put("MUSTER_TIMEOUT", "soon");
         Run run = shell.run("status");

@@ -5,12 +5,33 @@ import dev.muster.backup.BackupException;
 import dev.muster.client.MusterException;
 import dev.muster.host.job.JobException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
 /** Maps every exception to an exit code and a one-line message. Stateless. */
 public final class ExitMapper {
+    private static final String GENERAL_CHECK = "check with 'muster services get' or 'muster status'";
+
     private ExitMapper() {}
+
+    /** Replaces the general advice after an unknown outcome by the command that shows the outcome.
+     *
+     * @param command the words of the failed command after {@code muster}
+     */
+    public static String withCheckFor(List<String> command, String message) {
+        String group = command.isEmpty() ? "" : command.get(0);
+        String check = switch (group) {
+            case "keys", "locks", "losses", "maintenance", "members" -> group + " ls";
+            case "access" -> command.get(command.size() - 1).endsWith("-role") ? "access roles" : "access ls";
+            case "lock" -> "locks ls";
+            case "quota" -> "quota get";
+            case "apply" -> "apply --dry-run";
+            case "backup", "drill", "leader", "snapshot", "standby", "upgrade" -> "status";
+            default -> "";
+        };
+        return check.isEmpty() ? message : message.replace(GENERAL_CHECK, "check with 'muster " + check + "'");
+    }
 
     /** Returns the exit code and the message of an exception. */
     public static CliException toCliException(Throwable failure) {
@@ -77,9 +98,7 @@ public final class ExitMapper {
                 + switch (error.fate()) {
                     case NOT_APPLIED -> "";
                     case APPLIED -> "; it was executed";
-                    case UNKNOWN ->
-                        "; it may have been executed: check with 'muster services get' or 'muster status' before trying"
-                                + " again";
+                    case UNKNOWN -> "; it may have been executed: " + GENERAL_CHECK + " before trying again";
                 };
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.diagnosis;
 
+import com.google.gson.JsonObject;
 import dev.muster.cli.backup.RegisteredBackups;
 import dev.muster.cli.cluster.ClusterHealth;
 import dev.muster.cli.cluster.ClusterNodes;
@@ -21,6 +22,7 @@ import dev.muster.cli.doctor.Severity;
 import dev.muster.cli.keeper.KeeperCommand;
 import dev.muster.cli.mirror.RegisteredSites;
 import dev.muster.cli.output.BackupReports;
+import dev.muster.cli.output.UnitView;
 import dev.muster.cli.process.MemberProcess;
 import dev.muster.client.Member;
 import dev.muster.client.MusterClient;
@@ -29,6 +31,7 @@ import dev.muster.config.FileProblem;
 import dev.muster.config.HostPort;
 import dev.muster.config.UnreadableFileException;
 import dev.muster.config.node.Settings;
+import dev.muster.host.DaemonThreads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,6 +40,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -144,10 +151,7 @@ final class HostExamination {
         ClusterAnswers cluster = cluster();
         Optional<Path> processFolder = process.map(found -> PROC.resolve(Long.toString(found.pid())));
         List<Finding> all = new ArrayList<>(findings);
-        Installation installation = new Installation(
-                file,
-                context.environment(),
-                () -> KeeperCommand.state(KeeperCommand.dataFolder(context.environment())));
+        Installation installation = new Installation(file, context.environment(), this::keeperState);
         all.addAll(Doctor.onThisHost(settings().tls()).examine(installation, node, processFolder, cluster));
         all.sort(Comparator.comparing(Finding::severity));
         return all;
@@ -166,7 +170,7 @@ final class HostExamination {
         }
     }
 
-    private static ClusterAnswers ask(MusterClient client, CommandSettings settings) {
+    private ClusterAnswers ask(MusterClient client, CommandSettings settings) {
         ClusterNodes nodes = ClusterNodes.queryEndpoints(client.cluster());
         boolean reachable = !ClusterAvailability.isUnreachable(nodes.answers());
         BackupReports backups = RegisteredBackups.reports(client, nodes.answers(), Instant.now());
@@ -174,6 +178,7 @@ final class HostExamination {
         if (reachable) {
             found.addAll(shown(nodes));
             found.addAll(CheckFindings.of(client));
+            found.addAll(DoubleListings.of(client, units()));
             // Notes, because the registry works as it should, and scripts rely on the exit code.
             for (String warning : KeyspaceWarnings.read(client)) {
                 found.add(Finding.ofMessage(Severity.NOTE, "keyspaces", warning, "see 'muster keys ls'"));
@@ -181,6 +186,28 @@ final class HostExamination {
             found.addAll(SiteFindings.of(RegisteredSites.read(client, nodes.answers(), Instant.now())));
         }
         return new ClusterAnswers(nodes.withoutOutsiders().nodes(), found, backups, settings.tls());
+    }
+
+    private Optional<JsonObject> keeperState() throws IOException {
+        return KeeperCommand.state(KeeperCommand.dataFolder(context.environment()));
+    }
+
+    /** A stopped keeper accepts a connection and never answers. {@link Doctor} reports a keeper that cannot be asked. */
+    private List<JsonObject> units() {
+        FutureTask<Optional<JsonObject>> state = new FutureTask<>(this::keeperState);
+        DaemonThreads.named("muster-units").newThread(state).start();
+        try {
+            return state.get(given.timeout().toMillis(), TimeUnit.MILLISECONDS)
+                    .map(UnitView::units)
+                    .orElse(List.of());
+        } catch (ExecutionException | TimeoutException e) {
+            return List.of();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return List.of();
+        } finally {
+            state.cancel(true);
+        }
     }
 
     /** Returns what the status of the nodes shows. */

@@ -38,6 +38,7 @@ record KeeperCheck(Installation.Keeper keeper) implements DoctorCheck {
         }
         for (JsonObject unit : UnitView.units(state)) {
             String name = UnitView.text(unit, "unit");
+            growth(unit, name).ifPresent(findings::add);
             String note = UnitView.text(unit, "note");
             if (!note.isEmpty() && !UnitView.text(unit, "wanted").equals("false")) {
                 findings.add(Finding.warning(
@@ -50,5 +51,21 @@ record KeeperCheck(Installation.Keeper keeper) implements DoctorCheck {
             }
         }
         return findings;
+    }
+
+    /** Only a note, because the unit serves. */
+    private static Optional<Finding> growth(JsonObject unit, String name) {
+        if (!unit.has("sizes")) {
+            return Optional.empty();
+        }
+        return UnitView.objects(unit, "sizes").stream()
+                .filter(size -> UnitView.text(size, "origin").equals("grown"))
+                .map(size -> UnitView.text(size, "option"))
+                .reduce((first, second) -> first + " " + second)
+                .map(options -> Finding.note(
+                        SUBJECT,
+                        "the unit " + name + " was replaced for lack of memory, and now runs with " + options,
+                        "find the cause with 'muster keeper incidents --unit " + name
+                                + "', then run 'muster keeper reset-memory " + name + "'"));
     }
 }

@@ -210,17 +210,28 @@ public final class KeeperCommand {
             @Option(
                             names = "--lines",
                             paramLabel = "NUMBER",
-                            defaultValue = "100",
-                            description = "The maximum number of lines, 1 to 10000. Default: 100")
-                    int count,
+                            description = "The maximum number of lines, 1 to 10000. Default: 100, or all with --failed")
+                    @Nullable
+                    Integer lines,
+            @Option(names = "--failed", description = "Prints the log of the last failed deployment instead.")
+                    boolean failed,
             @Option(
                             names = {"-f", "--follow"},
                             description = "Goes on with new lines, also of later processes, until Ctrl-C.")
                     boolean follow) {
+        int count = lines == null ? 100 : lines;
         if (count < 1 || count > 10_000) {
             throw CliException.invalid("--lines: " + count, "1 to 10000");
         }
-        new LogPrinter(context, socket(), unit).print(count, follow);
+        if (failed && follow) {
+            throw CliException.invalid("--failed with --follow", "only one of them");
+        }
+        LogPrinter printer = new LogPrinter(context, socket(), unit);
+        if (failed) {
+            printer.printFailed(lines == null ? Integer.MAX_VALUE : count);
+        } else {
+            printer.print(count, follow);
+        }
         return ExitCode.OK.number();
     }
 

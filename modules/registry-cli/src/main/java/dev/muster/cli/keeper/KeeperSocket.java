@@ -81,7 +81,8 @@ final class KeeperSocket {
             throw new CliException(
                     ExitCode.UNREACHABLE,
                     "no keeper answers at " + socket
-                            + " (expected: a running keeper, and the --data of its 'keeper run'): " + e.getMessage(),
+                            + " (expected: a running keeper, and the --data of its 'keeper run'): " + e.getMessage()
+                            + "; if it has another folder, add --data FOLDER, or export MUSTER_KEEPER_DATA=FOLDER",
                     e);
         } catch (JsonParseException | IllegalStateException e) {
             throw new CliException(ExitCode.ERROR, "the keeper at " + socket + " did not answer; see its log", e);

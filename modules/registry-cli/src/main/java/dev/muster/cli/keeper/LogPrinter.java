@@ -56,11 +56,22 @@ final class LogPrinter {
         }
     }
 
+    /** Prints the output of the program that has made a deployment fail. */
+    void printFailed(int count) {
+        JsonObject request =
+                new JsonFields().text("do", "failed-log").text("unit", name).toObject();
+        keeper.sendToCopies(request, (unit, answer) -> printTail(unit, answer, count, false));
+    }
+
     private void printTail(String unit, JsonObject answer, int count, boolean follows) {
-        Path serving = Path.of(UnitView.text(answer, "file"));
+
         if (answer.has("remark")) {
             context.output().printMessage(UnitView.text(answer, "remark"));
         }
+        if (!answer.has("file")) {
+            return;
+        }
+        Path serving = Path.of(UnitView.text(answer, "file"));
         Map<Path, UnitLog> files = new LinkedHashMap<>(Map.of(serving, new UnitLog(serving)));
         if (follows) {
             ENDINGS.forEach(ending -> files.computeIfAbsent(serving.resolveSibling(unit + ending), UnitLog::new));

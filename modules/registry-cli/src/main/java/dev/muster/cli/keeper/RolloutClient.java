@@ -126,6 +126,9 @@ final class RolloutClient {
             context.output().printMessage("the last lines of its log:");
             log.forEach(line -> context.output().printMessage("| " + line.replace("\t", "    ")));
         }
+        if (!log.isEmpty() && progress.has("logHint")) {
+            context.output().printMessage(UnitView.text(progress, "logHint"));
+        }
         return new CliException(ExitCode.ERROR, UnitView.text(progress, "failure"));
     }
 

@@ -12,6 +12,7 @@ import dev.muster.client.Explanations;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
+import java.time.Instant;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -65,6 +66,9 @@ public final class ExplainCommand implements Callable<Integer> {
                 && explanations.instances().stream()
                         .allMatch(each -> each.reason() == Explanation.Reason.NEVER_REGISTERED)) {
             SimilarServices.suggest(client, namespace, target.service()).ifPresent(output::printMessage);
+        }
+        if (output.isTable()) {
+            MemoryReplacements.last(client, query, Instant.now()).ifPresent(output::printMessage);
         }
         return ExitCode.OK;
     }

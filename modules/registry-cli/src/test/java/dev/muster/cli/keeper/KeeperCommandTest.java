@@ -3,9 +3,12 @@ package dev.muster.cli.keeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.cli.FakeCluster;
 import dev.muster.cli.Shell;
 import dev.muster.cli.Shell.Run;
 import dev.muster.cli.heap.SampleDump;
+import dev.muster.client.LookupResult;
+import dev.muster.client.ServiceInstance;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.StandardProtocolFamily;
@@ -17,6 +20,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -252,6 +256,40 @@ final class KeeperCommandTest {
     }
 
     @Test
+    void failedDeploymentLeadsToItsWholeLog() throws IOException {
+        answers.add("{'rollout': '1', 'changes': []}");
+        answers.add("{'state': 'failed', 'failure': 'exit 1', 'log': ['trace'], 'logHint': 'see --failed'}");
+        assertThat(run("keeper", "apply").messages()).endsWith("| trace\nsee --failed\nexit 1\n");
+
+        Path log = Files.writeString(folder.resolve("orders-2+failed.log"), "cause\n" + "trace\n".repeat(200));
+        answers.add("{'copies': ['orders-1', 'orders-2']}");
+        answers.add("{'remark': 'orders-1 has none'}");
+        answers.add("{'file': '" + log + "'}");
+        assertThat(run("keeper", "logs", "orders", "--failed").data()).startsWith("orders-2 | cause\n");
+        assertThat(orders).last().asString().contains("failed-log");
+        assertThat(run("keeper", "logs", "orders", "--failed", "--follow").exitCode())
+                .isEqualTo(3);
+    }
+
+    @Test
+    void doctorNotesAUnitThatIsListedTwiceOrHasGrown() {
+        answer = "{'units': [{'unit': 'orders', 'namespace': 'default', 'service': 'orders', 'id': 'kept',"
+                + " 'sizes': [{'option': '-Xmx221m', 'origin': 'grown'}]}]}";
+        shell.environment.put("MUSTER_KEEPER_DATA", folder.toString());
+        shell.muster.cluster.status.add(FakeCluster.leader("a", 1));
+        List<ServiceInstance> listed = List.of(
+                ServiceInstance.of("orders", "kept").endpoint("http", "alpha", 22_000),
+                ServiceInstance.of("orders", "other-host").endpoint("http", "beta", 22_000),
+                ServiceInstance.of("orders", "other-port").endpoint("http", "alpha", 22_001),
+                ServiceInstance.of("orders", "itself").endpoint("http", "127.0.0.1", 22_000));
+        shell.muster.lookup = new LookupResult(FakeCluster.POSITION, Duration.ZERO, listed, true, 0, 0);
+
+        assertThat(shell.run("doctor", "--endpoints", "127.0.0.1:1").data().lines())
+                .anyMatch(line -> line.matches("note: .*kept on this host is also listed as itself,.*"))
+                .anyMatch(line -> line.matches("note: .*lack of memory.*-Xmx221m.*"));
+    }
+
+    @Test
     void lastLinesGoOnInTheOlderFile() throws IOException {
         Files.writeString(folder.resolve("orders.log.1"), "line 1\nline 2\nli");
         Path log = Files.writeString(folder.resolve("orders.log"), "ne 3\nline 4\n");
@@ -270,7 +308,9 @@ final class KeeperCommandTest {
         keeper.close();
         Run absent = run("keeper", "ps");
         assertThat(absent.exitCode()).isEqualTo(2);
-        assertThat(absent.messages()).startsWith("no keeper answers at " + folder.resolve("control"));
+        assertThat(absent.messages())
+                .startsWith("no keeper answers at " + folder.resolve("control"))
+                .contains("export MUSTER_KEEPER_DATA=");
     }
 
     @Test

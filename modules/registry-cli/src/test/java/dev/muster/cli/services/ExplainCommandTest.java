@@ -9,6 +9,7 @@ import dev.muster.client.EventType;
 import dev.muster.client.Explanation;
 import dev.muster.client.Explanation.Reason;
 import dev.muster.client.Explanations;
+import dev.muster.client.InstanceKey;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.Listing;
 import dev.muster.client.LookupQuery;
@@ -43,6 +44,18 @@ final class ExplainCommandTest {
         assertThat(shell.run("explain", "orders", "-w", "json").data())
                 .contains("\"inLookup\": true", "\"reason\": \"serving\"", "\"sequence\": 1", "\"revision\": 100");
         assertThat(shell.muster.asked).contains(LookupQuery.of("orders").namespace("default"));
+    }
+
+    @Test
+    void replacementForLackOfMemoryIsNamedForADay() {
+        shell.muster.explanations = new Explanations(POSITION, List.of());
+        addIncident("memory_error_with_restart_after", Duration.ofHours(25));
+        addIncident("deployment_failed", Duration.ofHours(2));
+        assertThat(shell.run("explain", "orders").messages()).doesNotContain("memory");
+
+        addIncident("memory_error_with_restart_after", Duration.ofHours(1));
+        assertThat(shell.run("explain", "orders").messages())
+                .contains("a had a replacement for lack of memory", "OK: pid 7");
     }
 
     @Test
@@ -83,5 +96,27 @@ final class ExplainCommandTest {
                 .endpoint("grpc", "h", 80)
                 .status(status)
                 .listing(new Listing(7, 1, 1, 1, Instant.EPOCH));
+    }
+
+    private void addIncident(String kind, Duration age) {
+        long sequence = events.all.size() + 1L;
+        events.all.add(new RegistryEvent(
+                sequence,
+                sequence,
+                Instant.now().minus(age),
+                EventType.CLIENT,
+                kind,
+                "OK: pid 7",
+                "keeper",
+                Optional.of(InstanceKey.of("default", "orders", "a")),
+                0,
+                Optional.empty(),
+                "",
+                Optional.empty(),
+                0,
+                0,
+                0,
+                Optional.empty(),
+                Optional.empty()));
     }
 }

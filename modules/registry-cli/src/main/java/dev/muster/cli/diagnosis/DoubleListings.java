@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.diagnosis;
+
+import com.google.gson.JsonObject;
+import dev.muster.cli.doctor.Finding;
+import dev.muster.cli.output.UnitView;
+import dev.muster.client.Consistency;
+import dev.muster.client.LookupQuery;
+import dev.muster.client.MusterClient;
+import dev.muster.client.MusterException;
+import dev.muster.client.ServiceInstance;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Finds units of this host's keeper that also register themselves: their service has a further instance with a port of the unit and an address of this host. Resolves no names. Stateless. */
+final class DoubleListings {
+    private static final String SUBJECT = "keeper";
+
+    private DoubleListings() {}
+
+    /** {@code units} are those of {@code muster keeper ps}. A keeper up to release 0.5.0 does not name their services. */
+    static List<Finding> of(MusterClient client, List<JsonObject> units) {
+        Map<LookupQuery, List<JsonObject>> services = units.stream()
+                .filter(unit -> unit.has("service"))
+                .collect(Collectors.groupingBy(DoubleListings::query, LinkedHashMap::new, Collectors.toList()));
+        List<Finding> findings = new ArrayList<>();
+        try {
+            for (var service : services.entrySet()) {
+                findings.addAll(inService(readable(client, service.getKey()), service.getValue()));
+            }
+        } catch (MusterException | SocketException e) {
+            findings.add(Finding.note(
+                    SUBJECT,
+                    "it is unknown whether a unit is listed twice: " + e.getMessage(),
+                    "correct the other findings, and run this again"));
+        }
+        return findings;
+    }
+
+    private static LookupQuery query(JsonObject unit) {
+        return LookupQuery.of(UnitView.text(unit, "service"))
+                .namespace(UnitView.text(unit, "namespace"))
+                .withNotServing()
+                .consistency(Consistency.LOCAL);
+    }
+
+    private static List<ServiceInstance> readable(MusterClient client, LookupQuery query) {
+        try {
+            return client.lookup(query).instances();
+        } catch (MusterException e) {
+            if (e.reason() == MusterException.Reason.PERMISSION_DENIED) {
+                return List.of();
+            }
+            throw e;
+        }
+    }
+
+    private static List<Finding> inService(List<ServiceInstance> instances, List<JsonObject> units)
+            throws SocketException {
+        Set<String> kept = units.stream().map(unit -> UnitView.text(unit, "id")).collect(Collectors.toSet());
+        Set<String> local = NetworkInterface.networkInterfaces()
+                .flatMap(NetworkInterface::inetAddresses)
+                .map(address -> address.getHostAddress().replaceFirst("%.*", ""))
+                .collect(Collectors.toSet());
+        return instances.stream()
+                .filter(own -> kept.contains(own.key().id()))
+                .flatMap(own -> instances.stream()
+                        .filter(other -> !kept.contains(other.key().id()) && sharePort(own, other, local))
+                        .limit(1)
+                        .map(other -> finding(own, other)))
+                .toList();
+    }
+
+    private static boolean sharePort(ServiceInstance own, ServiceInstance other, Set<String> local) {
+        return own.endpoints().stream()
+                .anyMatch(first -> other.endpoints().stream()
+                        .anyMatch(second -> first.port() == second.port()
+                                && (second.host().equals(first.host())
+                                        || second.host().equals("localhost")
+                                        || local.contains(second.host()))));
+    }
+
+    private static Finding finding(ServiceInstance own, ServiceInstance other) {
+        return Finding.note(
+                SUBJECT,
+                "the port of " + own.key() + " on this host is also listed as "
+                        + other.key().id() + ", which gets calls while the keeper tries or drains the process",
+                "leave the registration to the keeper, in Spring with muster.discovery.register=false");
+    }
+}
