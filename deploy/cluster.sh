@@ -23,7 +23,8 @@ usage: cluster.sh COMMAND [N] [--dir DIR] [--nodes 3|5] [--base-port PORT] [--ke
   --base-port PORT  the client port of node 1, for the first "up" (7440); each further node adds 10
   --kept            for the first "up": a keeper runs the nodes, and restarts a node that is killed or paused. It also
                     runs the units of all other manifests in DIR/units. Needs /proc.
-  --secure          for the first "up": the nodes require TLS, and only the certificate DIR/tls/operator.pem has access
+  --secure          for the first "up": the nodes require TLS, and admit only two certificates in DIR/tls:
+                    operator.pem, and local-keeper.pem for a keeper that you start
   --checker         this and each later "up" also starts a checker, which runs health checks of loopback addresses
 TEXT
 }
@@ -101,9 +102,24 @@ create_certificates() {
   if [[ ! -e $dir/tls/ca.pem ]]; then
     mapfile -t list < <(all certificate_of)
     "$muster" tls init --dir "$dir/tls" --nodes "$(joined "${list[@]}")" >/dev/null
+    "$muster" tls add --dir "$dir/tls" local-keeper >/dev/null
+    touch "$dir/admit-keeper"
   fi
 }
 certificate_of() { echo "n$1=127.0.0.1+localhost"; }
+
+# Admits the certificate for keepers. Only once, so that a revocation lasts.
+admit_keeper() {
+  [[ -e $dir/admit-keeper ]] || return 0
+  local options=(--endpoints "$(endpoints)" --timeout 60s)
+  if "$muster" access grant local-keeper keeper "${options[@]}" >/dev/null &&
+    "$muster" access certificate local-keeper local-keeper "${options[@]}" >/dev/null; then
+    rm "$dir/admit-keeper"
+    say "a keeper needs: --cert $dir/tls/local-keeper.pem --key $dir/tls/local-keeper-key.pem"
+  else
+    say "the certificate local-keeper has no access yet; run this command again"
+  fi
+}
 
 # Records that the process $2 is node N.
 record() { echo "$2 $(started_at "$2")" >"$dir/n$1/pid"; }
@@ -231,6 +247,7 @@ up() {
   say "$nodes nodes serve at $(endpoints)"
   if [[ -n $checker || -d $dir/checker ]]; then start_checker; fi
   if [[ -n $secure ]]; then
+    admit_keeper
     say "commands need: export MUSTER_CACERT=$MUSTER_CACERT MUSTER_CERT=$MUSTER_CERT MUSTER_KEY=$MUSTER_KEY"
   fi
 }

@@ -11,7 +11,7 @@ usage: quickstart.sh [--stop] [--dir DIR] [--base-port PORT] [--secure]
   --stop            stops the cluster at the end; otherwise it continues to run
   --dir DIR         the folder of the cluster (deploy/target/cluster)
   --base-port PORT  the client port of the first of three nodes (7440)
-  --secure          the nodes require TLS, and only the operator has access
+  --secure          the nodes require TLS, and only the operator and a keeper have access
 TEXT
 }
 

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The Java client and the starters, as a Maven repository in the folder of the distribution. -->
+<!-- The Java client and the small libraries on top of it, as a Maven repository in the folder of the distribution. -->
 <assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 https://maven.apache.org/xsd/assembly-2.2.0.xsd">
   <id>libraries</id>
   <formats>
@@ -60,6 +60,47 @@
       <source>../common/registry-tls/target/.flattened-pom.xml</source>
       <outputDirectory>integrations/maven/dev/muster/registry-tls/${project.version}</outputDirectory>
       <destName>registry-tls-${project.version}.pom</destName>
+    </file>
+    <file>
+      <source>../integrations/muster-grpc/target/muster-grpc-${project.version}.jar</source>
+      <outputDirectory>integrations/maven/dev/muster/muster-grpc/${project.version}</outputDirectory>
+    </file>
+    <file>
+      <source>../integrations/muster-grpc/target/.flattened-pom.xml</source>
+      <outputDirectory>integrations/maven/dev/muster/muster-grpc/${project.version}</outputDirectory>
+      <destName>muster-grpc-${project.version}.pom</destName>
+    </file>
+    <file>
+      <source>../integrations/poms/muster-grpc-resolver/target/muster-grpc-resolver-${project.version}.jar</source>
+      <outputDirectory>integrations/maven/dev/muster/muster-grpc-resolver/${project.version}</outputDirectory>
+    </file>
+    <file>
+      <source>../integrations/poms/muster-grpc-resolver/target/.flattened-pom.xml</source>
+      <outputDirectory>integrations/maven/dev/muster/muster-grpc-resolver/${project.version}</outputDirectory>
+      <destName>muster-grpc-resolver-${project.version}.pom</destName>
+    </file>
+    <file>
+      <source>../integrations/muster-shedlock/target/muster-shedlock-${project.version}.jar</source>
+      <outputDirectory>integrations/maven/dev/muster/muster-shedlock/${project.version}</outputDirectory>
+    </file>
+    <file>
+      <source>../integrations/muster-shedlock/target/.flattened-pom.xml</source>
+      <outputDirectory>integrations/maven/dev/muster/muster-shedlock/${project.version}</outputDirectory>
+      <destName>muster-shedlock-${project.version}.pom</destName>
+    </file>
+    <file>
+      <source>../integrations/muster-spring-integration/target/muster-spring-integration-${project.version}.jar</source>
+      <outputDirectory>integrations/maven/dev/muster/muster-spring-integration/${project.version}</outputDirectory>
+    </file>
+    <file>
+      <source>../integrations/muster-spring-integration/target/.flattened-pom.xml</source>
+      <outputDirectory>integrations/maven/dev/muster/muster-spring-integration/${project.version}</outputDirectory>
+      <destName>muster-spring-integration-${project.version}.pom</destName>
+    </file>
+    <file>
+      <source>../integrations/poms/muster-bom/target/.flattened-pom.xml</source>
+      <outputDirectory>integrations/maven/dev/muster/muster-bom/${project.version}</outputDirectory>
+      <destName>muster-bom-${project.version}.pom</destName>
     </file>
   </files>
 </assembly>

@@ -27,6 +27,8 @@ final class ClusterScriptIT {
             #!/bin/bash
             case $1 in
               server | checker) exec sleep 600 ;;
+              tls) mkdir -p "$4"; touch "$4/ca.pem" ;;
+              access) echo "${*:2:3}" >>"$0.access" ;;
               status) printf 'n%d\\t127.0.0.1:%d\\t%s\\t%d\\tn2\\tyes\\n' 1 7440 leader 2 2 7450 leader 3 ;
                       printf '\\t127.0.0.1:7460\\tunreachable\\t\\n' ;;
             esac
@@ -84,6 +86,8 @@ final class ClusterScriptIT {
                 .contains("tls: {mode: require", "/tls/n3-key.pem");
 
         assertThat(cluster("up").text()).contains("MUSTER_CERT=");
+        assertThat(Files.readAllLines(folder.resolve("muster.access")))
+                .containsExactly("grant local-keeper keeper", "certificate local-keeper local-keeper");
         assertThat(cluster("up", "--kept").text()).contains("from port 7440, secure; take another --dir");
     }
 

@@ -95,11 +95,12 @@ final class DistributionIT {
     }
 
     @Test
-    void hasTheStarterWithAllThatItNeedsOfMuster() throws IOException {
+    void hasTheLibrariesWithAllThatTheyNeedOfMuster() throws IOException {
         String version = System.getProperty("muster.version");
         Pattern dependency = Pattern.compile(
                 "(?s)<dependency>\\s*<groupId>dev.muster</groupId>\\s*<artifactId>(.*?)<.*?</dependency>");
-        Deque<String> needed = new ArrayDeque<>(List.of("muster-spring-cloud-starter"));
+        Deque<String> needed = new ArrayDeque<>(List.of(
+                "muster-spring-cloud-starter", "muster-grpc-resolver", "muster-shedlock", "muster-spring-integration"));
         Set<String> found = new HashSet<>();
         while (!needed.isEmpty()) {
             String artifact = needed.remove();
@@ -110,10 +111,16 @@ final class DistributionIT {
                     .results()
                     .filter(each -> !each.group().contains("<optional>true")
                             && !each.group().contains("<scope>provided"))
+
+                    // The resolver excludes this dependency of muster-grpc.
+                    .filter(each ->
+                            !(artifact.equals("muster-grpc") && each.group(1).equals("registry-client")))
                     .forEach(each -> needed.add(each.group(1)));
             found.add(artifact);
         }
         assertThat(found).contains("muster-client", "registry-files");
+        assertThat(HOME.resolve("integrations/maven/dev/muster/muster-bom/%1$s/muster-bom-%1$s.pom".formatted(version)))
+                .isRegularFile();
     }
 
     private static List<Path> files(Path folder, String suffix) throws IOException {
