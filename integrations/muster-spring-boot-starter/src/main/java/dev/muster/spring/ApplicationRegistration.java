@@ -64,20 +64,20 @@ public final class ApplicationRegistration
         this.publisher = publisher;
         this.retryPause = retryPause;
         this.health = settings.health() ? InstanceStatus.STARTING : InstanceStatus.UP;
-        if (self.isListedByKeeper()) {
-            LOG.info(
-                    "the keeper registers this process as {} by its manifest, so the starter does not, and ignores muster.discovery.*;"
-                            + " muster.discovery.register=true lists it a second time",
+        if (self.isRegistered() && self.isListedByKeeper()) {
+            LOG.warn(
+                    "both the keeper and the starter register this process as {}, so it also gets calls while the keeper tries"
+                            + " or drains it; set muster.discovery.register=false",
                     self.service());
         }
     }
 
     @Override
     public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
-        ready = event.getState() == ReadinessState.ACCEPTING_TRAFFIC;
         if (!self.isRegistered()) {
             return;
         }
+        ready = event.getState() == ReadinessState.ACCEPTING_TRAFFIC;
         if (ready) {
             register();
         } else {
@@ -152,11 +152,6 @@ public final class ApplicationRegistration
      * without a registration.
      */
     public synchronized void report(InstanceStatus status) {
-        if (registration == null && self.isListedByKeeper()) {
-            LOG.warn(
-                    "the status {} has no effect, because the keeper registers this process; use 'muster services update'",
-                    status);
-        }
         requested = status;
         sendStatus();
     }
@@ -177,11 +172,6 @@ public final class ApplicationRegistration
         return Optional.ofNullable(registration);
     }
 
-    /** Whether the application accepts traffic, and relies on its keeper to list it. */
-    boolean servesUnderKeeper() {
-        return ready && running && self.isListedByKeeper();
-    }
-
     /** Drains the application and ends its registration. */
     public synchronized CompletableFuture<Void> deregister() {
         Registration ending = registration;
@@ -196,7 +186,7 @@ public final class ApplicationRegistration
     @Override
     public void start() {
         running = true;
-        if (ready && self.isRegistered()) {
+        if (ready) {
             register();
         }
     }

@@ -38,7 +38,7 @@ public class MusterAutoConfiguration {
     @ConditionalOnMissingBean
     public MusterClient musterClient(MusterProperties properties, OwnInstance self, Environment environment) {
         MusterClient client = ConfiguredClient.connect(properties, self.service(), environment);
-        if (self.wantsToBeListed()) {
+        if (self.isRegistered()) {
             client.openSession();
         }
         return client;

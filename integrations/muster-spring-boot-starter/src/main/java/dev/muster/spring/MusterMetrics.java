@@ -26,6 +26,6 @@ final class MusterMetrics implements MeterBinder {
                 .current()
                 .filter(registration -> registration.state() == Registration.State.REGISTERED)
                 .map(registration -> 1.0)
-                .orElse(application.servesUnderKeeper() ? 1.0 : 0.0);
+                .orElse(0.0);
     }
 }

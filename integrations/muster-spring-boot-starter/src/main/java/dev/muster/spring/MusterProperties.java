@@ -57,7 +57,7 @@ public record MusterProperties(
     /**
      * How the application is registered.
      *
-     * @param register whether the application is registered. Unless this is set, it leaves that to a keeper that registers the same service
+     * @param register whether the application is registered
      * @param serviceName the name of the service; by default the name of the application
      * @param instanceId the id of this process within the service; by default host:port
      * @param hostname the host name or address for callers; by default the address from which this host reaches the registry

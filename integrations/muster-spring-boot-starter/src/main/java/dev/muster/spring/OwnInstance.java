@@ -49,22 +49,13 @@ public final class OwnInstance {
                 () -> environment.getProperty("spring.application.name", "application"));
     }
 
-    /** Whether the application registers itself when it is ready. */
+    /** Whether the keeper that has started this process registers it in the same service. */
+    boolean isListedByKeeper() {
+        return (properties.namespace() + "/" + service()).equals(environment.getProperty(LISTED_AS));
+    }
+
+    /** Whether the application is registered when it is ready. The switches of Spring Cloud apply as well. */
     boolean isRegistered() {
-        return wantsToBeListed() && !isListedByKeeper();
-    }
-
-    /** Whether the application leaves its registration to the keeper that has started it. A second instance would get calls while the keeper tries or drains the process. */
-    public boolean isListedByKeeper() {
-        return wantsToBeListed()
-                && (properties.namespace() + "/" + service()).equals(environment.getProperty(LISTED_AS))
-                && !Binder.get(environment)
-                        .bind("muster.discovery.register", Boolean.class)
-                        .isBound();
-    }
-
-    /** The switches of Spring Cloud apply as well. */
-    boolean wantsToBeListed() {
         return properties.discovery().register()
                 && isOn("spring.cloud.discovery.enabled")
                 && isOn("spring.cloud.service-registry.auto-registration.enabled");

@@ -3,24 +3,18 @@ package dev.muster.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.muster.client.InstanceStatus;
 import dev.muster.junit.MusterExtension;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
-import org.springframework.context.event.EventListener;
 
-/** Checks who registers an application that a keeper has started. */
+/** Checks the warning of an application that its keeper registers, too. */
 @Tag("long")
 @ExtendWith(OutputCaptureExtension.class)
 final class UnderKeeperTest {
@@ -34,42 +28,19 @@ final class UnderKeeperTest {
 
     @Configuration(proxyBeanMethods = false)
     @Import(NamedAutoConfigurations.class)
-    static class Application {
-        volatile boolean wasTold;
-
-        @EventListener(InstanceRegisteredEvent.class)
-        void registered() {
-            wasTold = true;
-        }
-    }
-
-    @Test
-    void theServiceOfTheKeeperIsLeftToIt(CapturedOutput output) {
-        ConfigurableApplicationContext application = applications.run(
-                Application.class, "orders", KEEPER, "--management.endpoint.health.show-details=always");
-        ApplicationRegistration registration = application.getBean(ApplicationRegistration.class);
-        SimpleMeterRegistry meters = new SimpleMeterRegistry();
-        application.getBean(MusterMetrics.class).bindTo(meters);
-
-        assertThat(registration.current()).isEmpty();
-        assertThat(output.getAll()).containsOnlyOnce("the keeper registers this process as orders");
-        assertThat(Applications.health(application)).contains("BY_KEEPER");
-        assertThat(meters.get("muster.registered").gauge().value()).isEqualTo(1.0);
-        assertThat(application.getBean(Application.class).wasTold).isTrue();
-
-        registration.stop();
-        registration.start();
-        registration.report(InstanceStatus.DRAINING);
-        assertThat(registration.current()).isEmpty();
-        assertThat(output.getAll()).contains("the status DRAINING has no effect");
-    }
+    static class Application {}
 
     @ParameterizedTest
-    @ValueSource(strings = {"discovery.register=true", "discovery.service-name=billing", "namespace=shop"})
-    void anExplicitPropertyOrAnotherServiceIsRegistered(String property) {
-        ConfigurableApplicationContext application =
-                applications.run(Application.class, "orders", KEEPER, "--muster." + property);
+    @CsvSource({
+        "namespace=default, true",
+        "discovery.register=false, false",
+        "discovery.service-name=billing, false",
+        "namespace=shop, false"
+    })
+    void secondInstanceInTheServiceOfTheKeeperIsReported(String property, boolean isReported, CapturedOutput output) {
+        applications.run(Application.class, "orders", KEEPER, "--muster." + property);
 
-        assertThat(application.getBean(ApplicationRegistration.class).current()).isPresent();
+        assertThat(output.getAll().contains("both the keeper and the starter register this process"))
+                .isEqualTo(isReported);
     }
 }

@@ -79,8 +79,8 @@ public class MusterCloudAutoConfiguration {
     /** Tells Spring Cloud about the registration. */
     @Bean
     @Fallback
-    RegistrationEvents musterRegistrationEvents(ApplicationEventPublisher publisher, OwnInstance self) {
-        return new RegistrationEvents(publisher, self);
+    RegistrationEvents musterRegistrationEvents(ApplicationEventPublisher publisher) {
+        return new RegistrationEvents(publisher);
     }
 
     /** The beans for blocking applications. */

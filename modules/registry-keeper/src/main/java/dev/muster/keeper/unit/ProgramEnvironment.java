@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * @param prefix precedes each command, to change the user
  */
 record ProgramEnvironment(Map<String, String> variables, Optional<Account> account, List<String> prefix) {
-    /** Tells a library in the process which service it must leave to the keeper. */
+    /** Tells a library in the process in which service the keeper lists it. */
     static final String LISTED_AS_VARIABLE = "MUSTER_LISTED_AS";
 
     static ProgramEnvironment read(Manifest manifest) throws IOException {
