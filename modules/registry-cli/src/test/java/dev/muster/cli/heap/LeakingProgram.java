@@ -41,9 +41,11 @@ final class LeakingProgram {
                 "-gz=1",
                 arguments[0]);
         new ThreadLocal<Object>().set(fill(new HashMap<>()));
-        int exitCode = jcmd.start().waitFor();
-        Reference.reachabilityFence(List.of(inUse, local));
-        System.exit(exitCode);
+        try {
+            System.exit(jcmd.start().waitFor());
+        } finally {
+            Reference.reachabilityFence(List.of(inUse, local));
+        }
     }
 
     private static Map<Integer, Request> fill(Map<Integer, Request> map) {
