@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A long answer on a slow link. */
+/** A long answer on a slow link. The tests share a cluster and a service, so each removes its instances. */
 @Tag("long")
 @ClusterTest(embedded = true)
 final class SlowLinkTest {
@@ -26,20 +26,23 @@ final class SlowLinkTest {
     @Test
     void anAnswerMayTakeLongerThanTheShareOfOneAttempt(TestCluster cluster) {
         TestNode leader = cluster.awaitLeader();
-        SHAPE.register(cluster.closedWithCluster(RawNode.at(leader.endpoint())), INSTANCES);
+        RawNode raw = cluster.closedWithCluster(RawNode.at(leader.endpoint()));
+        SHAPE.register(raw, INSTANCES);
         String[] slowLinks =
                 Stream.generate(() -> slowLink(cluster, leader)).limit(3).toArray(String[]::new);
         MusterClient client = cluster.clientOf(
                 settings -> settings.endpoints(slowLinks).discovery(false).requestTimeout(Duration.ofSeconds(12)));
 
         assertThat(client.lookup(SHAPE.key(0).getService()).instances()).hasSize(INSTANCES);
+        SHAPE.remove(raw, INSTANCES);
     }
 
     /** The list takes more than 11 s, and a stream may be silent for 9 s. */
     @Test
     void aViewWaitsForAListThatIsStillArriving(TestCluster cluster) {
         TestNode leader = cluster.awaitLeader();
-        SHAPE.register(cluster.closedWithCluster(RawNode.at(leader.endpoint())), 1_024);
+        RawNode raw = cluster.closedWithCluster(RawNode.at(leader.endpoint()));
+        SHAPE.register(raw, 1_024);
         String link = slowLink(cluster, leader);
         MusterClient client =
                 cluster.clientOf(settings -> settings.endpoints(link).discovery(false));
@@ -48,6 +51,7 @@ final class SlowLinkTest {
 
         assertThat(view.ready()).succeedsWithin(Duration.ofSeconds(40));
         assertThat(view.instances()).hasSize(1_024);
+        SHAPE.remove(raw, 1_024);
     }
 
     private static String slowLink(TestCluster cluster, TestNode node) {
