@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 final class Transcripts {
     /** Lines of a transcript that read the state and are no commands. */
     private static final Set<String> QUERIES =
-            Set.of("lookup", "leases", "holds", "sessions", "ledger", "clock", "details", "restart");
+            Set.of("lookup", "leases", "holds", "sessions", "ledger", "clock", "details", "outages", "restart");
 
     private Transcripts() {}
 
