@@ -153,8 +153,8 @@ final class Program {
         MemoryShortage.in(problem).ifPresent(error -> {
             throw error;
         });
-        CliException failure = ExitMapper.toCliException(problem);
-        console.printMessage(ExitMapper.withCheckFor(command, String.valueOf(failure.getMessage())));
+        CliException failure = ExitMapper.toCliException(problem, command);
+        console.printMessage(String.valueOf(failure.getMessage()));
         trace(problem);
         return failure.exitCode().number();
     }

@@ -38,7 +38,7 @@ public final class ClusterAvailability {
                 .map(cause -> new CliException(
                         ExitCode.UNREACHABLE,
                         cause + " [UNAVAILABLE]; see with 'muster status' which nodes to start or reconnect",
-                        new NoLeader(failure)))
+                        new NoLeader(cause, failure)))
                 .orElseGet(() -> new CliException(
                         ExitCode.UNREACHABLE,
                         failure.detail() + " [UNAVAILABLE]: see who leads with 'muster status', then try again",
@@ -46,14 +46,20 @@ public final class ClusterAvailability {
     }
 
     /** Adds a missing leader to the error of a write whose outcome is unknown. The outcome stays unknown. */
-    static RuntimeException explainUnknownOutcome(
+    static MusterException explainUnknownOutcome(
             CommandSettings settings, MusterClient client, MusterException failure) {
-        CliException plain = ExitMapper.toCliException(failure);
         return askBriefly(settings, client.cluster()::status)
                 .flatMap(ClusterAvailability::noLeader)
-                .<RuntimeException>map(
-                        cause -> new CliException(plain.exitCode(), plain.getMessage() + "; " + cause, failure))
+                .map(cause -> new MusterException(
+                        failure.reason(), failure.fate(), failure.detail(), 0, new NoLeader(cause, failure)))
                 .orElse(failure);
+    }
+
+    /** Returns what {@link #explainUnknownOutcome} has added to an error. */
+    static Optional<String> missingLeader(MusterException failure) {
+        return failure.getCause() instanceof NoLeader cause
+                ? Optional.ofNullable(cause.getMessage())
+                : Optional.empty();
     }
 
     /**
@@ -159,8 +165,8 @@ public final class ClusterAvailability {
     private static final class NoLeader extends Exception {
         private static final long serialVersionUID = 1L;
 
-        NoLeader(MusterException cause) {
-            super(cause);
+        NoLeader(String description, MusterException cause) {
+            super(description, cause);
         }
     }
 }

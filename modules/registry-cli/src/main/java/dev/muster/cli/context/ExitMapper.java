@@ -11,42 +11,31 @@ import java.util.concurrent.CompletionException;
 
 /** Maps every exception to an exit code and a one-line message. Stateless. */
 public final class ExitMapper {
-    private static final String GENERAL_CHECK = "check with 'muster services get' or 'muster status'";
-
     private ExitMapper() {}
 
-    /** Replaces the general advice after an unknown outcome by the command that shows the outcome.
+    /** Returns the exit code and the message of an exception, with advice that fits any command. */
+    public static CliException toCliException(Throwable failure) {
+        return toCliException(failure, List.of());
+    }
+
+    /**
+     * Returns the exit code and the message of an exception.
      *
      * @param command the words of the failed command after {@code muster}
      */
-    public static String withCheckFor(List<String> command, String message) {
-        String group = command.isEmpty() ? "" : command.get(0);
-        String check = switch (group) {
-            case "keys", "locks", "losses", "maintenance", "members" -> group + " ls";
-            case "access" -> command.get(command.size() - 1).endsWith("-role") ? "access roles" : "access ls";
-            case "lock" -> "locks ls";
-            case "quota" -> "quota get";
-            case "apply" -> "apply --dry-run";
-            case "backup", "drill", "leader", "snapshot", "standby", "upgrade" -> "status";
-            default -> "";
-        };
-        return check.isEmpty() ? message : message.replace(GENERAL_CHECK, "check with 'muster " + check + "'");
-    }
-
-    /** Returns the exit code and the message of an exception. */
-    public static CliException toCliException(Throwable failure) {
+    public static CliException toCliException(Throwable failure, List<String> command) {
         Optional<OutOfMemoryError> shortage = MemoryShortage.in(failure);
         if (shortage.isPresent()) {
             return new CliException(ExitCode.ERROR, MemoryShortage.message(shortage.get()), failure);
         }
         if (failure instanceof CompletionException && failure.getCause() != null) {
-            return toCliException(failure.getCause());
+            return toCliException(failure.getCause(), command);
         }
         if (failure instanceof CliException cliException) {
             return cliException;
         }
         if (failure instanceof MusterException error) {
-            return new CliException(exitCode(error.reason()), line(error), error);
+            return new CliException(exitCode(error.reason()), line(error, command), error);
         }
         if (failure instanceof JobException) {
             return new CliException(ExitCode.ERROR, message(failure), failure);
@@ -93,13 +82,32 @@ public final class ExitMapper {
         };
     }
 
-    private static String line(MusterException error) {
+    private static String line(MusterException error, List<String> command) {
         return error.detail() + " [" + error.reason() + "]"
                 + switch (error.fate()) {
                     case NOT_APPLIED -> "";
                     case APPLIED -> "; it was executed";
-                    case UNKNOWN -> "; it may have been executed: " + GENERAL_CHECK + " before trying again";
-                };
+                    case UNKNOWN ->
+                        "; it may have been executed: check with " + outcomeCheck(command) + " before trying again";
+                }
+                + ClusterAvailability.missingLeader(error)
+                        .map(cause -> "; " + cause)
+                        .orElse("");
+    }
+
+    /** Names the command that shows whether a write was executed. */
+    private static String outcomeCheck(List<String> command) {
+        String group = command.isEmpty() ? "" : command.get(0);
+        return switch (group) {
+            case "keys", "locks", "losses", "maintenance", "members" -> "'muster " + group + " ls'";
+            case "access" ->
+                command.get(command.size() - 1).endsWith("-role") ? "'muster access roles'" : "'muster access ls'";
+            case "lock" -> "'muster locks ls'";
+            case "quota" -> "'muster quota get'";
+            case "apply" -> "'muster apply --dry-run'";
+            case "backup", "drill", "leader", "snapshot", "standby", "upgrade" -> "'muster status'";
+            default -> "'muster services get' or 'muster status'";
+        };
     }
 
     private static String message(Throwable failure) {
