@@ -18,7 +18,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Finds units of this host's keeper that also register themselves: their service has a further instance with a port of the unit and an address of this host. Resolves no names. Stateless. */
+/**
+ * Finds units of this host's keeper that also register themselves: their service has a further instance with a port of
+ * the unit and an address of this host. Resolves no names. Stateless.
+ */
 final class DoubleListings {
     private static final String SUBJECT = "keeper";
 
@@ -32,7 +35,7 @@ final class DoubleListings {
         List<Finding> findings = new ArrayList<>();
         try {
             for (var service : services.entrySet()) {
-                findings.addAll(inService(readable(client, service.getKey()), service.getValue()));
+                findings.addAll(check(client, service.getKey(), service.getValue()));
             }
         } catch (MusterException | SocketException e) {
             findings.add(Finding.note(
@@ -50,14 +53,19 @@ final class DoubleListings {
                 .consistency(Consistency.LOCAL);
     }
 
-    private static List<ServiceInstance> readable(MusterClient client, LookupQuery query) {
+    private static List<Finding> check(MusterClient client, LookupQuery service, List<JsonObject> units)
+            throws SocketException {
         try {
-            return client.lookup(query).instances();
+            return inService(client.lookup(service).instances(), units);
         } catch (MusterException e) {
-            if (e.reason() == MusterException.Reason.PERMISSION_DENIED) {
-                return List.of();
+            if (e.reason() != MusterException.Reason.PERMISSION_DENIED) {
+                throw e;
             }
-            throw e;
+            return List.of(Finding.note(
+                    SUBJECT,
+                    "it is unknown whether a unit of " + service.namespace() + "/" + service.service()
+                            + " is listed twice: " + e.detail(),
+                    "run this again with a token that may read the service"));
         }
     }
 

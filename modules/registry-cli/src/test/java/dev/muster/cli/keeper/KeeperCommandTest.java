@@ -4,10 +4,12 @@ package dev.muster.cli.keeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.cli.FakeCluster;
+import dev.muster.cli.FakeMuster;
 import dev.muster.cli.Shell;
 import dev.muster.cli.Shell.Run;
 import dev.muster.cli.heap.SampleDump;
 import dev.muster.client.LookupResult;
+import dev.muster.client.MusterException;
 import dev.muster.client.ServiceInstance;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -287,6 +289,17 @@ final class KeeperCommandTest {
         assertThat(shell.run("doctor", "--endpoints", "127.0.0.1:1").data().lines())
                 .anyMatch(line -> line.matches("note: .*kept on this host is also listed as itself,.*"))
                 .anyMatch(line -> line.matches("note: .*lack of memory.*-Xmx221m.*"));
+    }
+
+    @Test
+    void doctorNamesAServiceThatItMayNotCheckForDoubleListings() {
+        answer = "{'units': [{'unit': 'orders', 'namespace': 'shop', 'service': 'orders', 'id': 'kept'}]}";
+        shell.environment.put("MUSTER_KEEPER_DATA", folder.toString());
+        shell.muster.cluster.status.add(FakeCluster.leader("a", 1));
+        shell.muster.refusal = FakeMuster.refused(MusterException.Reason.PERMISSION_DENIED, "no permission");
+
+        assertThat(shell.run("doctor", "--endpoints", "127.0.0.1:1").data())
+                .contains("it is unknown whether a unit of shop/orders is listed twice: no permission");
     }
 
     @Test
