@@ -30,6 +30,9 @@ public final class FakeEvents implements EventLog {
     /** The actor of the next events. */
     public String actor = "n1";
 
+    /** What a list throws, if anything. */
+    public RuntimeException refusal;
+
     private final Map<String, Long> incarnations = new HashMap<>();
     public final List<EventQuery> queries = new ArrayList<>();
     public final CompletableFuture<Consumer<RegistryEvent>> listener = new CompletableFuture<>();
@@ -74,6 +77,9 @@ public final class FakeEvents implements EventLog {
     @Override
     public Stream<RegistryEvent> list(EventQuery query) {
         queries.add(query);
+        if (refusal != null) {
+            throw refusal;
+        }
         Comparator<RegistryEvent> order = Comparator.comparing(RegistryEvent::sequence);
         return all.stream()
                 .sorted(query.newestFirst() ? order.reversed() : order)

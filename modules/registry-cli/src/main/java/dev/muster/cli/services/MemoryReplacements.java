@@ -6,16 +6,22 @@ import dev.muster.client.EventType;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
+import dev.muster.client.RegistryEvent;
 import dev.muster.reserved.IncidentType;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Iterator;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Finds replacements for lack of memory. The instance keeps its id and serves on, so its explanation does not show them. Stateless. */
+/**
+ * Finds replacements for lack of memory. The instance keeps its id and serves on, so its explanation does not show
+ * them. Stateless.
+ */
 final class MemoryReplacements {
     private static final Duration RECENT = Duration.ofDays(1);
+    private static final int MAX_EVENTS = 2_000;
     private static final String KIND =
             IncidentType.MEMORY_ERROR_WITH_RESTART_AFTER.name().toLowerCase(Locale.ROOT);
 
@@ -32,16 +38,33 @@ final class MemoryReplacements {
                 .newestFirst(true)
                 .consistency(instances.consistency());
         try {
-            return client.events()
-                    .list(query)
-                    .filter(event -> event.kind().equals(KIND))
-                    .findFirst()
-                    .flatMap(event -> event.key()
-                            .map(key -> key.id() + " had a replacement for lack of memory at "
-                                    + event.time().truncatedTo(ChronoUnit.SECONDS)
-                                    + ", see 'muster keeper incidents' on its host: " + event.cause()));
+            Iterator<RegistryEvent> events = client.events().list(query).iterator();
+            for (int read = 0; events.hasNext(); read++) {
+                RegistryEvent event = events.next();
+                if (event.kind().equals(KIND)) {
+                    return describe(event);
+                }
+                if (read == MAX_EVENTS) {
+                    return Optional.of("replacements for lack of memory were searched only back to " + time(event)
+                            + ", because the service has many events; see 'muster keeper incidents' on its hosts");
+                }
+            }
+            return Optional.empty();
         } catch (MusterException e) {
-            return Optional.of("the incidents of keepers could not be read: " + e.detail());
+            // The explanation is complete without incidents, and such a caller would get this message each time.
+            return e.reason() == MusterException.Reason.PERMISSION_DENIED
+                    ? Optional.empty()
+                    : Optional.of("the incidents of keepers could not be read: " + e.detail());
         }
+    }
+
+    private static Optional<String> describe(RegistryEvent event) {
+        return event.key()
+                .map(key -> key.id() + " had a replacement for lack of memory at " + time(event)
+                        + ", see 'muster keeper incidents' on its host: " + event.cause());
+    }
+
+    private static Instant time(RegistryEvent event) {
+        return event.time().truncatedTo(ChronoUnit.SECONDS);
     }
 }

@@ -4,6 +4,7 @@ package dev.muster.cli.services;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.cli.FakeEvents;
+import dev.muster.cli.FakeMuster;
 import dev.muster.cli.Shell;
 import dev.muster.client.EventType;
 import dev.muster.client.Explanation;
@@ -14,6 +15,7 @@ import dev.muster.client.InstanceStatus;
 import dev.muster.client.Listing;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.LookupResult;
+import dev.muster.client.MusterException;
 import dev.muster.client.Position;
 import dev.muster.client.RegistryEvent;
 import dev.muster.client.ServiceInstance;
@@ -56,6 +58,29 @@ final class ExplainCommandTest {
         addIncident("memory_error_with_restart_after", Duration.ofHours(1));
         assertThat(shell.run("explain", "orders").messages())
                 .contains("a had a replacement for lack of memory", "OK: pid 7");
+    }
+
+    @Test
+    void searchForReplacementsEndsAmongManyEventsAndSaysSo() {
+        shell.muster.explanations = new Explanations(POSITION, List.of());
+        addIncident("memory_error_with_restart_after", Duration.ofHours(2));
+        for (int i = 0; i < 2_001; i++) {
+            addIncident("order_placed", Duration.ofHours(1));
+        }
+        assertThat(shell.run("explain", "orders").messages())
+                .contains("searched only back to")
+                .doesNotContain("had a replacement");
+    }
+
+    @Test
+    void unreadableIncidentsAreMentionedUnlessTheCallerMayNotReadEvents() {
+        shell.muster.explanations = new Explanations(POSITION, List.of());
+        events.refusal = FakeMuster.refused(MusterException.Reason.UNAVAILABLE, "no answer");
+        assertThat(shell.run("explain", "orders").messages())
+                .contains("the incidents of keepers could not be read: no answer");
+
+        events.refusal = FakeMuster.refused(MusterException.Reason.PERMISSION_DENIED, "no permission");
+        assertThat(shell.run("explain", "orders").messages()).doesNotContain("incidents");
     }
 
     @Test
