@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -141,12 +142,24 @@ public final class Nodes {
         moveHome(route.address());
     }
 
-    /** Selects other nodes in place of this one. */
+    /**
+     * Selects other nodes in place of this one, even if they are all avoided: they may be back, while this node goes on
+     * refusing, for example because it is no member yet.
+     */
     void leave(String address) {
         hasLeaderFailed |= leader.equals(address);
         if (home.equals(address)) {
-            moveHome(nextAfter(address));
+            String next = nextAfter(address);
+            moveHome(next.equals(address) ? longestAvoided().orElse(address) : next);
         }
+    }
+
+    private Optional<String> longestAvoided() {
+        long now = clock.getAsLong();
+        return avoidedUntil.entrySet().stream()
+                .filter(avoided -> addresses.contains(avoided.getKey()))
+                .min(Comparator.comparingLong(avoided -> avoided.getValue() - now))
+                .map(Map.Entry::getKey);
     }
 
     /** Records the leader, unless a later term is known. Returns whether it has replaced another one. */

@@ -61,6 +61,17 @@ final class RouterTest {
         }
     }
 
+    /** B may be a new node that is no member yet, and the others may have started since they were tried. */
+    @Test
+    void nodeThatRefusesIsLeftEvenIfAllOthersWereUnreachable() {
+        router.failed(router.nodes().route(C), NO_CONNECTION, false);
+        for (String unreachable : List.of(C, A, C)) {
+            pass(Duration.ofMillis(1));
+            assertThat(failHome(NO_CONNECTION)).isEqualTo(B);
+            assertThat(failHome(NO_LEADER)).isEqualTo(unreachable);
+        }
+    }
+
     @Test
     void memberThatLeftIsNotSelectedAnyMore() {
         router = router(A);
