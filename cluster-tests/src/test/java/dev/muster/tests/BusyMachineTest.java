@@ -26,8 +26,8 @@ final class BusyMachineTest {
     @Test
     @Tag("slow")
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
-    void leaderStaysLeaderForTenMinutesOnABusyHost(TestCluster cluster) {
-        assertTermIsStable(cluster, Duration.ofMinutes(10));
+    void leaderStaysLeaderForMinutesOnABusyHost(TestCluster cluster) {
+        assertTermIsStable(cluster, Duration.ofSeconds(Integer.getInteger("busy.seconds", 600)));
     }
 
     @Test
