@@ -7,6 +7,7 @@ import dev.muster.keeper.process.Processes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.SocketException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -17,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -36,6 +38,7 @@ public final class AttachedJvm {
     private static final int MAX_CODE_CHARS = 11;
     private static final long WAIT_MILLIS = 500;
     private static final long SOCKET_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long QUEUE_POLL_MILLIS = 50;
 
     private final Processes processes;
     private final ProcessId process;
@@ -98,11 +101,8 @@ public final class AttachedJvm {
      */
     public void run(String command, Duration timeout, OutputStream answer) throws IOException {
         long deadline = System.nanoTime() + timeout.toNanos();
-        Path path = open(deadline);
         try (Selector selector = Selector.open();
-                SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
-            channel.configureBlocking(false);
-            connect(channel, path);
+                SocketChannel channel = connect(deadline)) {
             SelectionKey key = channel.register(selector, SelectionKey.OP_WRITE);
             ByteBuffer request = request(command);
             while (request.hasRemaining()) {
@@ -139,16 +139,40 @@ public final class AttachedJvm {
         }
     }
 
-    private void connect(SocketChannel channel, Path path) throws IOException {
-        boolean connected;
+    /**
+     * Waits for a place in the queue of the socket. The queue has six places, and a command that has timed out keeps its
+     * place until the JVM takes it.
+     */
+    private SocketChannel connect(long deadline) throws IOException {
+        for (long waited = QUEUE_POLL_MILLIS; ; waited += QUEUE_POLL_MILLIS) {
+            Optional<SocketChannel> channel = tryConnect(open(deadline));
+            if (channel.isPresent()) {
+                return channel.get();
+            }
+            checkDeadline(deadline);
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(QUEUE_POLL_MILLIS));
+            if (waited % WAIT_MILLIS == 0) {
+                whileWaiting.run();
+            }
+        }
+    }
+
+    /** Empty if the queue is full. The JDK reports that as a plain SocketException, and a refusal as a subclass. */
+    private Optional<SocketChannel> tryConnect(Path path) throws IOException {
+        SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
         try {
-            connected = channel.connect(UnixDomainSocketAddress.of(path));
+            channel.configureBlocking(false);
+            if (channel.connect(UnixDomainSocketAddress.of(path))) {
+                return Optional.of(channel);
+            }
         } catch (IOException e) {
-            throw socket.connectionRefused(path, e);
+            if (!e.getClass().equals(SocketException.class)) {
+                channel.close();
+                throw socket.connectionRefused(path, e);
+            }
         }
-        if (!connected) {
-            throw new AttachException(Kind.SILENT, "the JVM " + process.pid() + " accepts no further command");
-        }
+        channel.close();
+        return Optional.empty();
     }
 
     private void write(SocketChannel channel, ByteBuffer request) throws IOException {
