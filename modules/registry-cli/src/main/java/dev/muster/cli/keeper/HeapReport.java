@@ -22,6 +22,10 @@ import java.util.List;
 
 /** Prints what holds the memory in a heap dump. Stateless. */
 final class HeapReport {
+    /** What to do if the keeper has saved no dump. */
+    static final String OTHER_DUMPS = "this command also reads the file of 'jcmd PID GC.heap_dump /tmp/leak.hprof',"
+            + " and that of a JVM with -XX:+HeapDumpOnOutOfMemoryError";
+
     private static final String DUMP = "heap.hprof.gz";
     private static final int MIN_PERCENT = 3;
 
@@ -48,7 +52,8 @@ final class HeapReport {
         if (Files.isDirectory(path) && Files.notExists(path.resolve(DUMP))) {
             throw new CliException(
                     ExitCode.REFUSED,
-                    path + " has no heap dump (expected: " + DUMP + "); in a bundle, bundle.json says why");
+                    path + " has no heap dump (expected: " + DUMP + "); in a bundle, bundle.json says why; "
+                            + OTHER_DUMPS);
         }
         Holder heap = analyse(Files.isDirectory(path) ? path.resolve(DUMP) : path);
         List<Holder> holders = heap.descendants(heap.bytes() * MIN_PERCENT / 100);

@@ -287,7 +287,7 @@ public final class KeeperCommand {
             throw new CliException(
                     ExitCode.REFUSED,
                     "incident " + source + " has no bundle (expected: a memory error whose replacement has ended,"
-                            + " and whose bundle is still kept)");
+                            + " and whose bundle is still kept); " + HeapReport.OTHER_DUMPS);
         }
         HeapReport.print(Path.of(path), context.output());
         return ExitCode.OK.number();

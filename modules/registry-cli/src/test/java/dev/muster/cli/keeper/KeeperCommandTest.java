@@ -239,7 +239,8 @@ final class KeeperCommandTest {
         answer = INCIDENTS.replace("]}", "],\"bundle\":\"\"}");
         Path text = Files.writeString(folder.resolve("log.txt"), "a line of a log, and no dump");
 
-        assertThat(run("keeper", "heap", "orders.2").messages()).contains("orders.2 has no bundle");
+        assertThat(run("keeper", "heap", "orders.2").messages())
+                .contains("orders.2 has no bundle", "jcmd PID GC.heap_dump");
         assertThat(run("keeper", "heap", folder.toString()).messages()).contains("bundle.json says why");
         assertThat(run("keeper", "heap", text.toString()).messages()).contains("log.txt: not a heap dump");
         assertThat(run("keeper", "heap", "missing.hprof").exitCode()).isEqualTo(4);
