@@ -22,6 +22,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Supervises one unit: observes its processes, lets {@link UnitStateMachine} decide, and executes the resulting actions.
@@ -430,7 +431,9 @@ final class UnitKeeper implements Unit {
     }
 
     private void record(Incident incident) {
-        LOG.warn("{} {}: {}", incident.type(), unit(), incident.text());
+        boolean isRoutine = incident.type().equals(IncidentType.DEPLOYMENT_STARTED.name())
+                || incident.type().equals(IncidentType.DEPLOYMENT_SUCCEEDED.name());
+        LOG.atLevel(isRoutine ? Level.INFO : Level.WARN).log("{} {}: {}", incident.type(), unit(), incident.text());
         context.recordIncident(incident);
     }
 
