@@ -311,17 +311,15 @@ class ClientSessionTest {
         FakeSession first = node.nextSession();
         first.answerHello(11);
         first.request();
-        first.drop();
+        FakeSession second = first;
         for (int i = 0; i < 3; i++) {
-            // The other node is skipped, because it was unreachable a moment ago.
+            second.drop();
             FakeSession foreignNode = other.nextSession();
             foreignNode.hello();
             foreignNode.end(ErrorMapper.error(Reason.REASON_WRONG_CLUSTER, "this is c2"));
+            second = node.nextSession();
         }
-        other.nextSession();
-        other.kill();
-        FakeSession second = node.nextSession();
-        second.answerHello(11);
+        assertThat(second.answerHello(11).getSession()).isEqualTo(11);
         second.accept(second.request(), 100);
 
         assertThat(write.join().position().revision()).isEqualTo(100);
