@@ -76,6 +76,22 @@ final class RolloutTest {
     }
 
     @Test
+    void onlyAFailedDeploymentIsAWarningInTheLog() throws Exception {
+        define("a", "v1");
+        host.startProcess();
+        host.awaitReady("a");
+        define("a", "v2");
+        assertThat(host.rollOut(APPLY)).isEmpty();
+        define("a", "bad");
+        assertThat(host.rollOut(APPLY)).isNotEmpty();
+
+        assertThat(Files.readAllLines(host.data().resolveSibling("keeper.log")))
+                .filteredOn(line -> line.contains(" DEPLOYMENT_"))
+                .extracting(line -> line.contains("WARN"))
+                .containsExactly(false, false, false, true);
+    }
+
+    @Test
     void outputOfAFailedDeploymentIsSavedAloneAndWithoutSecrets() throws Exception {
         host.unit("a", "argv: [/bin/sh, -c, 'echo former; exec sleep 1000']", "drain: 0s");
         host.start();
