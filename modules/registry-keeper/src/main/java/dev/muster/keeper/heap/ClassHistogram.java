@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  *
  * @param liveBytes the size of all reachable objects, including softly reachable ones
  * @param softReferences the number of soft references. Subclasses are recognized by "Soft" in their names
- * @param largest a text of at most 500 characters that names the largest classes, and the next ones outside the JDK
+ * @param largest a text of at most 500 characters that names the largest classes, and the next one outside the JDK
  */
 public record ClassHistogram(long liveBytes, long softReferences, String largest) {
     /** The diagnostic command. It stops the JVM for a full collection and a walk of the heap. */
@@ -23,9 +23,9 @@ public record ClassHistogram(long liveBytes, long softReferences, String largest
     private static final Map<String, String> PRIMITIVES = Map.of(
             "B", "byte", "C", "char", "D", "double", "F", "float", "I", "int", "J", "long", "S", "short", "Z",
             "boolean");
-    private static final int NAMED_CLASSES = 5;
+    private static final int NAMED_CLASSES = 3;
     private static final int MAX_TEXT_CHARS = 300;
-    private static final int OTHER_CLASSES = 3;
+    private static final int OTHER_CLASSES = 1;
     private static final int MAX_OTHER_CHARS = 200;
 
     /** Parses the rows, which are sorted by size; empty if there are none. */

@@ -148,13 +148,13 @@ final class LeakDetectorTest {
     }
 
     @Test
-    void histogramAlsoNamesClassesOutsideTheJdk() {
+    void histogramAlsoNamesAClassOutsideTheJdk() {
         String jdk = "1: 9 2097152 [B (java.base@25)\n".repeat(6);
 
         assertThat(ClassHistogram.parse(jdk + "7: 5 2048 shop.Line\n8: 5 1024 shop.Order (shop@1)\n")
                         .orElseThrow()
                         .largest())
-                .endsWith("byte[] 2 MB; next outside the JDK: shop.Line 2 KB, shop.Order 1 KB");
+                .endsWith("byte[] 2 MB; next outside the JDK: shop.Line 2 KB");
     }
 
     private OptionalInt firstReport(DoubleUnaryOperator live) {
