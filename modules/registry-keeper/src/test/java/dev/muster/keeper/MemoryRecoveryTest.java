@@ -153,6 +153,24 @@ final class MemoryRecoveryTest {
 
     @Tag("long")
     @Test
+    void jvmThatIsNotReplacedLeavesAHeapDumpBeforeItIsKilledAsHung() throws Exception {
+        Path door = Files.createFile(host.manifests().resolve("door"));
+        unit("auto", 0, "0s\nalive: {exec: [/bin/ls, '" + door + "'], every: 50ms, failures: 1}");
+        host.start();
+        long old = host.awaitReady("orders");
+        var unused = get("/oom?caught=true");
+        awaitIncident("MEMORY_ERROR_WITHOUT_RESTART");
+
+        Files.delete(door);
+        await().atMost(TestHost.TIMEOUT).until(() -> !TestHost.isAlive(old));
+
+        String id = host.incidents("orders").get(0).split(" ", -1)[1];
+        JsonObject answer = host.command("{'do': 'incident', 'id': '" + id + "'}");
+        assertThat(Path.of(answer.get("bundle").getAsString(), "heap.hprof.gz")).isNotEmptyFile();
+    }
+
+    @Tag("long")
+    @Test
     void unitWithAFixedPortIsStoppedBeforeTheLargerOneStarts() throws Exception {
         unit(Integer.toString(FreePorts.next()), 3, "0s");
         host.start();

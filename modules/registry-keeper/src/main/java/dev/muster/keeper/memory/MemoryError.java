@@ -4,6 +4,7 @@ package dev.muster.keeper.memory;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Memory errors of one kind that were detected together. Immutable.
@@ -41,24 +42,38 @@ public record MemoryError(
                 + site.map(at -> " in " + at.describe()).orElse(""));
     }
 
+    /** The evidence as the end of an incident's text. */
+    public String evidenceClause() {
+        return evidence.isEmpty() ? "" : "; " + evidence;
+    }
+
+    /** Whether memory that all threads share is used up, and a larger size helps. */
+    public boolean isExhaustion() {
+        return !early
+                && kind != MemoryErrorKind.STACK
+                && MemoryOption.forError(kind).isPresent();
+    }
+
     /** The facts for the description of a bundle. What an early detection does not have is "none". */
     public Map<String, String> facts() {
+        Map<String, String> facts = new TreeMap<>(occurrence());
+        facts.put("kind", kind.name());
+        facts.put("seen_at", seenAt.toString());
+        facts.put("early", Boolean.toString(early));
+        facts.put("evidence", evidence);
+        return facts;
+    }
+
+    /** Those {@link #facts} that say where and when the error was thrown. */
+    public Map<String, String> occurrence() {
         String noSite = early ? "none" : "unknown";
         return Map.of(
-                "kind",
-                kind.name(),
                 "site",
                 site.map(ErrorSite::toString).orElse(noSite),
                 "site_source",
                 site.map(at -> at.source().name()).orElse(noSite),
                 "thrown_at",
-                early ? "none" : thrownAt.toString(),
-                "seen_at",
-                seenAt.toString(),
-                "early",
-                Boolean.toString(early),
-                "evidence",
-                evidence);
+                early ? "none" : thrownAt.toString());
     }
 
     private static String shorten(String text) {

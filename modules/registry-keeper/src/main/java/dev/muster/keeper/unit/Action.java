@@ -2,7 +2,9 @@
 package dev.muster.keeper.unit;
 
 import dev.muster.reserved.IncidentType;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** What the keeper has to do for a unit, after it has stored the decision. */
 sealed interface Action {
@@ -13,8 +15,18 @@ sealed interface Action {
      */
     record RecordIncident(IncidentType type, String name, String text) implements Action {}
 
-    /** Write the bundle of the old process, and report that with {@link Replacement#diagnosed}. */
-    record Diagnose(Replacement replacement, MemoryIncident incident, Optional<UnitProcess> successor)
+    /**
+     * Write the bundle of a process.
+     *
+     * @param facts for the description of the bundle
+     * @param done receives what the bundle shows, on the event loop
+     */
+    record Diagnose(
+            UnitProcess process,
+            String name,
+            Map<String, String> facts,
+            Optional<UnitProcess> successor,
+            Consumer<String> done)
             implements Action {}
 
     /** Keep the last lines of the program that has made a deployment fail, before another process writes to the log. */

@@ -5,12 +5,10 @@ import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Overlap;
 import dev.muster.keeper.memory.ErrorCounts;
 import dev.muster.keeper.memory.MemoryError;
-import dev.muster.keeper.memory.MemoryErrorKind;
 import dev.muster.keeper.memory.MemoryGrowth;
 import dev.muster.keeper.memory.MemoryOption;
 import dev.muster.keeper.memory.MemoryPolicy;
 import dev.muster.keeper.memory.MemorySizing;
-import dev.muster.reserved.IncidentType;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -36,16 +34,14 @@ final class MemoryHealing {
 
     private final GrownSizes grown;
     private final Map<MemoryOption, Budget> budgets = new EnumMap<>(MemoryOption.class);
-
-    /** The last reported refusal of each kind, which is not repeated. */
-    private final Map<MemoryErrorKind, MemoryGrowth.Reason> refusals = new EnumMap<>(MemoryErrorKind.class);
+    private final RefusedErrors refusals;
 
     MemoryHealing(
             Supplier<Manifest> inForce, MemoryRecord stored, HostFacts host, Consumer<Action> actions, Instant now) {
         this.inForce = inForce;
         this.host = host;
         this.actions = actions;
-
+        this.refusals = new RefusedErrors(actions);
         this.grown = new GrownSizes(stored, host.totalMemory());
 
         Map<MemoryOption, Integer> counts = stored.replacements();
@@ -77,15 +73,20 @@ final class MemoryHealing {
     /** Renews the budgets of the sizes that have sufficed for the quiet period. */
     void tick(Instant now) {
         if (budgets.values().removeIf(budget -> now.isAfter(budget.last().plus(QUIET_PERIOD)))) {
-            refusals.clear();
+            refusals.renew();
         }
+    }
+
+    /** See {@link RefusedErrors#tick}. */
+    void diagnoseRefused(Instant now) {
+        refusals.tick(now);
     }
 
     /** Forgets all growths, and renews all budgets. */
     void reset() {
         grown.clear();
         budgets.clear();
-        refusals.clear();
+        refusals.renew();
     }
 
     /** Raises the size and announces a replacement, or reports why there is none. */
@@ -106,17 +107,13 @@ final class MemoryHealing {
             growth = growth(process, error, used, false);
         }
         if (growth instanceof MemoryGrowth.Refused refusal) {
-            if (!isOptional && refusals.put(error.kind(), refusal.reason()) != refusal.reason()) {
-                actions.accept(new Action.RecordIncident(
-                        IncidentType.MEMORY_ERROR_WITHOUT_RESTART,
-                        newName(now),
-                        refusal.reason() + ": " + refusal.text() + "; " + error.describe() + " (pid " + process.pid()
-                                + ")" + evidence(error)));
+            if (!isOptional) {
+                refusals.add(process, error, refusal, () -> newName(now), now);
             }
             return Optional.empty();
         }
         MemoryGrowth.Grown next = (MemoryGrowth.Grown) growth;
-        refusals.remove(error.kind());
+        refusals.replaced(error.kind());
         budgets.put(next.option(), new Budget(used + 1, now));
         grown.yieldTo(process);
         grown.grow(next.option(), next.toBytes(), process);
@@ -159,7 +156,7 @@ final class MemoryHealing {
         facts.put("to", to);
         MemoryIncident incident = new MemoryIncident(newName(now), growth.option(), facts);
         actions.accept(incident.begun(error.describe() + " (pid " + process.pid() + "); " + to + " instead of " + from
-                + ", " + number + " of " + inForce.get().memory().restarts() + "; " + method + evidence(error)));
+                + ", " + number + " of " + inForce.get().memory().restarts() + "; " + method + error.evidenceClause()));
         return new Replacement(incident, process, obstacle.isEmpty());
     }
 
@@ -167,10 +164,6 @@ final class MemoryHealing {
         return process.phase() == Phase.DOWN || !process.wasReady()
                 ? Optional.of("it does not serve")
                 : Overlap.obstacle(process.manifest()).or(() -> Overlap.obstacle(inForce.get()));
-    }
-
-    private static String evidence(MemoryError error) {
-        return error.evidence().isEmpty() ? "" : "; " + error.evidence();
     }
 
     /** The random end distinguishes the bundles of units that fail at once. */

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit;
 
+import dev.muster.keeper.memory.MemoryError;
+import dev.muster.keeper.memory.MemoryErrorKind;
 import dev.muster.keeper.memory.MemoryOption;
 import dev.muster.reserved.IncidentType;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * A memory error as the reason of a replacement, with the incidents that report it. Immutable. Part of the unit's file.
@@ -13,8 +16,23 @@ import java.util.Map;
  * @param facts for the description of the bundle
  */
 record MemoryIncident(String name, MemoryOption option, Map<String, String> facts) {
+    private static final String THROWN_AT = "thrown_at";
+
     Action begun(String text) {
         return new Action.RecordIncident(IncidentType.MEMORY_ERROR_WITH_RESTART_BEFORE, name, text);
+    }
+
+    /** After an early detection, takes time and place from the first error that the replacement has not prevented. */
+    MemoryIncident followedBy(MemoryError error) {
+        if (error.early()
+                || error.kind() != MemoryErrorKind.HEAP
+                || !isEarly()
+                || !"none".equals(facts.get(THROWN_AT))) {
+            return this;
+        }
+        Map<String, String> merged = new TreeMap<>(facts);
+        merged.putAll(error.occurrence());
+        return new MemoryIncident(name, option, merged);
     }
 
     /** Names the size that the new process really has, which is the operator's if that has changed meanwhile. */
@@ -25,6 +43,7 @@ record MemoryIncident(String name, MemoryOption option, Map<String, String> fact
                 "OK: pid " + next.pid() + " serves with "
                         + next.size(option).map(option::option).orElse("its configured size")
                         + ", pid " + old.pid() + " is gone; bundle " + name
+                        + lateError()
                         + old.failure()
                                 .map(end -> "; the end of the old process: " + end)
                                 .orElse("")
@@ -38,5 +57,14 @@ record MemoryIncident(String name, MemoryOption option, Map<String, String> fact
     Action interrupted() {
         return new Action.RecordIncident(
                 IncidentType.INTERRUPTED, name, "the unit ended or was stopped before the outcome was known");
+    }
+
+    private boolean isEarly() {
+        return Boolean.parseBoolean(facts.get("early"));
+    }
+
+    private String lateError() {
+        String time = facts.getOrDefault(THROWN_AT, "none");
+        return isEarly() && !time.equals("none") ? "; the old process still ran out of heap at " + time : "";
     }
 }

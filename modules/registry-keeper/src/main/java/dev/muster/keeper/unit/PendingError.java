@@ -3,7 +3,6 @@ package dev.muster.keeper.unit;
 
 import dev.muster.keeper.memory.MemoryError;
 import dev.muster.keeper.memory.MemoryErrorKind;
-import dev.muster.keeper.memory.MemoryOption;
 import dev.muster.keeper.memory.WatchMark;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,7 +16,7 @@ final class PendingError {
     private static final Duration PATIENCE_WITH_A_START = Duration.ofSeconds(10);
 
     /** A failure so soon after an error is taken for its consequence. */
-    private static final Duration AFTERMATH = Duration.ofMinutes(1);
+    static final Duration AFTERMATH = Duration.ofMinutes(1);
 
     private @Nullable MemoryError error;
     private @Nullable MemoryError refused;
@@ -50,7 +49,7 @@ final class PendingError {
 
     /** Whether the error is a reason not to wait any longer for the readiness of the process. */
     boolean endsTheStart(Instant now) {
-        return error != null && isExhaustion(error) && !now.isBefore(since.plus(PATIENCE_WITH_A_START));
+        return error != null && error.isExhaustion() && !now.isBefore(since.plus(PATIENCE_WITH_A_START));
     }
 
     /** Follows the reason of a failure. */
@@ -67,7 +66,7 @@ final class PendingError {
 
     /** The taken error has led to no replacement. */
     void refused(MemoryError taken) {
-        refused = isExhaustion(taken) ? taken : null;
+        refused = taken.isExhaustion() ? taken : null;
     }
 
     /** Makes a recently refused error pending again. A host without room for two processes may have room for one. */
@@ -80,19 +79,12 @@ final class PendingError {
 
     /** An early warning is the least serious, because the watch repeats it. */
     private static int seriousness(MemoryError error) {
-        if (isExhaustion(error)) {
+        if (error.isExhaustion()) {
             return 3;
         }
         if (error.early()) {
             return 0;
         }
         return error.kind() == MemoryErrorKind.STACK ? 2 : 1;
-    }
-
-    /** Whether memory that all threads share is used up, and a larger size helps. */
-    private static boolean isExhaustion(MemoryError error) {
-        return !error.early()
-                && error.kind() != MemoryErrorKind.STACK
-                && MemoryOption.forError(error.kind()).isPresent();
     }
 }

@@ -150,20 +150,21 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
 
     @Override
     public boolean isPausedByKeeper() {
-        return watch != null && watch.pausesJvm();
+        return process.isSpared(now()) || (watch != null && watch.pausesJvm());
     }
 
     /** Writes the bundle of this process on a worker thread, and returns what it shows. */
-    CompletableFuture<String> diagnose(MemoryIncident incident, Optional<UnitProcess> successor) {
+    CompletableFuture<String> diagnose(Action.Diagnose order) {
         Manifest manifest = process.manifest();
-        Map<String, String> facts = new TreeMap<>(incident.facts());
+        Map<String, String> facts = new TreeMap<>(order.facts());
         facts.replaceAll((name, fact) -> secrets.hideIn(fact));
         MemoryErrorBundle bundle = new MemoryErrorBundle(
                 manifest.unit(),
-                incident.name(),
+                order.name(),
                 process.logStart().orElse(LogPosition.START),
-                successor.flatMap(next ->
-                        next.logStart().map(start -> new LogExcerpt(context.log(manifest.unit(), next.slot()), start))),
+                order.successor()
+                        .flatMap(next -> next.logStart()
+                                .map(start -> new LogExcerpt(context.log(manifest.unit(), next.slot()), start))),
                 manifest.source().text(),
                 facts,
                 secrets.values());
@@ -171,7 +172,7 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
         boolean hasEnded = process.phase() == Phase.DOWN;
         // What the previous keeper got from the living process is better than a bundle without it.
         return CompletableFuture.supplyAsync(
-                () -> hasEnded && context.archive().open(incident.name()).isPresent()
+                () -> hasEnded && context.archive().open(order.name()).isPresent()
                         ? ""
                         : jvm.storeBundle(bundle, context.archive()),
                 context.workers());

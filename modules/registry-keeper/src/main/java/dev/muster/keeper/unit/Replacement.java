@@ -2,6 +2,7 @@
 package dev.muster.keeper.unit;
 
 import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.memory.MemoryError;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -17,7 +18,7 @@ final class Replacement {
     private static final Duration BESIDE_SUCCESSOR = Duration.ofMinutes(6);
     private static final Duration HUNG_BESIDE_SUCCESSOR = Duration.ofMinutes(1);
     private static final Duration ALONE = Duration.ofMinutes(1);
-    private static final Duration HUNG_ALONE = Duration.ofSeconds(15);
+    static final Duration HUNG_ALONE = Duration.ofSeconds(15);
 
     /**
      * The form in the unit's file.
@@ -33,7 +34,7 @@ final class Replacement {
             int failedAttempts,
             @Nullable String diagnosis) {}
 
-    private final @Nullable MemoryIncident incident;
+    private @Nullable MemoryIncident incident;
     private final @Nullable Manifest target;
     private final UnitProcess old;
     private final boolean overlaps;
@@ -79,6 +80,13 @@ final class Replacement {
 
     Optional<MemoryIncident> incident() {
         return Optional.ofNullable(incident);
+    }
+
+    /** The old process has had a further memory error. */
+    void errorFollowed(MemoryError error) {
+        if (incident != null) {
+            incident = incident.followedBy(error);
+        }
     }
 
     /** The manifest that a deployment brings. */

@@ -334,12 +334,11 @@ final class UnitKeeper implements Unit {
         } else if (action instanceof Action.QuoteLog) {
             deployer.quoteLog();
         } else if (action instanceof Action.Diagnose diagnose) {
-            Replacement replacement = diagnose.replacement();
             whenDone(
-                    observer(replacement.old())
-                            .diagnose(diagnose.incident(), diagnose.successor())
+                    observer(diagnose.process())
+                            .diagnose(diagnose)
                             .exceptionally(failure -> "the bundle is incomplete: " + failure.getMessage()),
-                    replacement::diagnosed);
+                    diagnose.done());
         }
     }
 

@@ -53,6 +53,7 @@ final class UnitProcess {
     private JvmFacts jvm = JvmFacts.NONE;
     private @Nullable String failure;
     private Instant keptUntil = Instant.MIN;
+    private Instant sparedUntil = Instant.MIN;
     private @Nullable Instant firstAnswer;
     private boolean wasReady;
     private boolean isStandby;
@@ -222,6 +223,11 @@ final class UnitProcess {
         return phase == Phase.DRAINING
                 ? !wasReady || (!isStillListed && hasElapsed(manifest.drain(), now))
                 : !isActive();
+    }
+
+    /** See {@link #spareUntil}. */
+    boolean isSpared(Instant now) {
+        return now.isBefore(sparedUntil);
     }
 
     boolean hasProbe() {
@@ -398,6 +404,11 @@ final class UnitProcess {
         keptUntil = Instant.MIN;
     }
 
+    /** Gives a JVM time for a heap dump: no failed probe shows a hang, and a hung process is not killed. */
+    void spareUntil(Instant end) {
+        sparedUntil = end;
+    }
+
     /** Repeats what the previous keeper may have decided and not done. */
     void adopted() {
         publish();
@@ -415,7 +426,9 @@ final class UnitProcess {
             enter(Phase.STOPPING, now);
             order(Step.STOP);
         } else if (phase == Phase.HUNG && !isKilled) {
-            kill(Step.DUMP_AND_KILL, now);
+            if (!isSpared(now)) {
+                kill(Step.DUMP_AND_KILL, now);
+            }
         } else if (hasElapsed(manifest.grace(), now)) {
             kill(Step.KILL, now);
         }

@@ -193,11 +193,13 @@ final class UnitProcesses {
         UnitProcess old = running.old();
         if (running.beginDiagnosis(now)) {
             actions.accept(new Action.Diagnose(
-                    running,
-                    incident,
+                    old,
+                    incident.name(),
+                    incident.facts(),
                     all().stream()
                             .filter(process -> process.slot() != old.slot())
-                            .findFirst()));
+                            .findFirst(),
+                    running::diagnosed));
         }
         running.diagnosis().ifPresent(diagnosis -> {
             old.release();
@@ -297,6 +299,7 @@ final class UnitProcesses {
             process.retire(now);
             process.unlisted(now);
             process.idle();
+            process.spareUntil(Instant.MIN);
         }
     }
 

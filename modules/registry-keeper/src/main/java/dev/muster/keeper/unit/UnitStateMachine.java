@@ -208,6 +208,9 @@ final class UnitStateMachine {
                 && current.error().endsTheStart(now)) {
             failed(current, "a memory error during the start", now);
         }
+        if (!paused && shouldRun()) {
+            memory.diagnoseRefused(now);
+        }
         processes.tick(now);
         deployments.tick(now);
         if (!shouldRun()) {
@@ -277,7 +280,7 @@ final class UnitStateMachine {
     void observed(UnitProcess process, Observation observation, Instant now) {
         process.observed(observation, now);
         if (processes.isHealing(process)) {
-            var unused = process.error().take();
+            process.error().take().ifPresent(processes.replacement().orElseThrow()::errorFollowed);
         } else if (observation.sizesRefused() && !process.sizes().isEmpty()) {
             memory.grown().clear();
             repeatStart(process, now);

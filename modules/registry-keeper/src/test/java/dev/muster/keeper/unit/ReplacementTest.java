@@ -75,7 +75,7 @@ final class ReplacementTest {
                     random.nextInt(4) == 0 ? FIXED : OVERLAP,
                     "start: 6s",
                     "grace: 2s",
-                    "memory: {restarts: 100}");
+                    "memory: {restarts: %d}".formatted(random.nextInt(4) == 0 ? 1 : 100));
             for (int event = 0; event < 40; event++) {
                 disturb(random);
                 host.act();
@@ -221,6 +221,81 @@ final class ReplacementTest {
         host.programs.get(1L).hangs = true;
         host.run(10);
         assertThat(heap()).isEqualTo(74);
+    }
+
+    @Test
+    void errorAfterAnEarlyDetectionIsReportedAlsoByTheNextKeeper() {
+        start(JAVA, OVERLAP);
+        host.error(serving(), HEAP, true);
+        host.run(1);
+        String first = host.now.toString();
+        host.error(serving(), HEAP, false);
+        host.run(1);
+        host.startKeeper();
+        heal(HEAP);
+
+        assertHealed();
+        assertThat(host.memoryIncidents().get(1)).contains("the old process still ran out of heap at " + first);
+        assertThat(host.bundles.values().iterator().next().facts())
+                .containsEntry("early", "true")
+                .containsEntry("thrown_at", first);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"unready,true", "hangs,true", "exits,false"})
+    void jvmThatIsNotReplacedGetsItsBundleWhenItGetsNoCalls(String failure, boolean hasDump) {
+        start(JAVA, OVERLAP, "memory: {restarts: 0}");
+        heal(HEAP);
+        assertThat(host.bundles).as("while the JVM serves").isEmpty();
+
+        switch (failure) {
+            case "unready" -> host.machine.readinessProbed(serving(), false, host.now);
+            case "hangs" -> host.programs.get(1L).hangs = true;
+            default -> host.exit(serving());
+        }
+        host.run(10);
+
+        host.assertSettled();
+        String name = host.journal.get(0).id().substring("orders.".length());
+        assertThat(host.bundles).containsOnlyKeys(name);
+        assertThat(host.bundles.get(name).hasDump()).isEqualTo(hasDump);
+    }
+
+    @Test
+    void bundleDelaysOnlyTheFirstRestartAndOnlyForAWhile() {
+        start(JAVA, OVERLAP, "memory: {restarts: 0}");
+        host.finishesBundles = false;
+
+        assertThat(secondsUntilAFullJvmIsKilled()).isBetween(15, 17);
+        host.run(10);
+        assertThat(secondsUntilAFullJvmIsKilled()).isLessThan(3);
+    }
+
+    private int secondsUntilAFullJvmIsKilled() {
+        long start = serving().start();
+        host.error(serving(), HEAP, false);
+        host.programs.get(start).hangs = true;
+        int seconds = 0;
+        for (; seconds < 60 && host.programs.containsKey(start); seconds++) {
+            host.run(1);
+        }
+        return seconds;
+    }
+
+    @Test
+    void stopByAnOperatorAndLateFailureLeaveNoBundle() {
+        start(JAVA, OVERLAP, "memory: {restarts: 0}");
+        heal(HEAP);
+        host.machine.stop(host.now);
+        host.run(10);
+        host.machine.start(host.now);
+        host.run(10);
+        heal(HEAP);
+        host.run(60);
+        host.exit(serving());
+        host.run(10);
+
+        assertThat(host.bundles).isEmpty();
     }
 
     @Test

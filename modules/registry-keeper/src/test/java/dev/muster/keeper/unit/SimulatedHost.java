@@ -41,6 +41,8 @@ final class SimulatedHost {
 
     record Listed(long start, String version, Step status) {}
 
+    record Bundle(Map<String, String> facts, boolean hasDump) {}
+
     /** A running process. The version "exits" ends before it is ready, "stalls" never gets ready, and "dies" ends soon after. */
     static final class Program {
         List<String> options;
@@ -66,7 +68,7 @@ final class SimulatedHost {
 
     final List<Incident> journal = new ArrayList<>();
     final List<Incident> decided = new ArrayList<>();
-    final Set<String> bundles = new HashSet<>();
+    final Map<String, Bundle> bundles = new TreeMap<>();
     final List<Step> steps = new ArrayList<>();
     private final List<Runnable> answers = new ArrayList<>();
     private final Random random;
@@ -82,6 +84,7 @@ final class SimulatedHost {
     long availableMemory = MEMORY;
     int effectsUntilKill = -1;
     boolean registryAnswers = true;
+    boolean finishesBundles = true;
     Publication answer = Publication.DONE;
 
     SimulatedHost(long seed, String... manifest) {
@@ -262,10 +265,10 @@ final class SimulatedHost {
     }
 
     private void execute(Action action) {
-        if (action instanceof Action.Diagnose diagnose) {
+        if (action instanceof Action.Diagnose diagnose && finishesBundles) {
             answers.add(() -> {
-                bundles.add(diagnose.incident().name());
-                diagnose.replacement().diagnosed("largest classes");
+                bundles.put(diagnose.name(), new Bundle(diagnose.facts(), runs(diagnose.process())));
+                diagnose.done().accept("largest classes");
             });
         } else if (action instanceof Action.OnProcess order) {
             UnitProcess process = order.process();
@@ -280,6 +283,11 @@ final class SimulatedHost {
                 case KILL, DUMP_AND_KILL -> program.isEnding = true;
             }
         }
+    }
+
+    private boolean runs(UnitProcess process) {
+        Program program = programs.get(process.start());
+        return program != null && !program.isEnding;
     }
 
     private void start(UnitProcess process) {
