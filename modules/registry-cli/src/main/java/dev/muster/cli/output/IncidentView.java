@@ -2,8 +2,10 @@
 package dev.muster.cli.output;
 
 import com.google.gson.JsonObject;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 
 /** Formats the incidents of a keeper as table rows. The input is the JSON answer of the keeper. Stateless. */
 public final class IncidentView {
@@ -15,6 +17,9 @@ public final class IncidentView {
             .text("TEXT", incident -> UnitView.text(incident, "text"))
             .details("INCIDENT");
 
+    private static final Set<String> TYPES_WITH_BUNDLES =
+            Set.of("MEMORY_ERROR_WITH_RESTART_AFTER", "MEMORY_ERROR_WITHOUT_RESTART");
+
     private IncidentView() {}
 
     /** Returns the incidents in an answer of the keeper. */
@@ -22,11 +27,13 @@ public final class IncidentView {
         return UnitView.objects(answer, "incidents");
     }
 
-    /** Returns the id of the newest replacement after a memory error that has ended. */
-    public static Optional<String> lastMemoryError(JsonObject answer) {
-        return incidents(answer).stream()
-                .filter(incident -> UnitView.text(incident, "type").equals("MEMORY_ERROR_WITH_RESTART_AFTER"))
+    /** Returns the ids of the incidents that may have a bundle, the newest first. */
+    public static List<String> memoryErrors(JsonObject answer) {
+        List<JsonObject> newestFirst = new ArrayList<>(incidents(answer));
+        Collections.reverse(newestFirst);
+        return newestFirst.stream()
+                .filter(incident -> TYPES_WITH_BUNDLES.contains(UnitView.text(incident, "type")))
                 .map(incident -> UnitView.text(incident, "id"))
-                .reduce((older, newer) -> newer);
+                .toList();
     }
 }

@@ -212,6 +212,20 @@ final class KeeperCommandTest {
     }
 
     @Test
+    void listLeadsToTheNewestMemoryErrorThatHasABundle() {
+        String refusal =
+                "{'number':%d,'id':'orders.m%<d','atMillis':0,'type':'MEMORY_ERROR_WITHOUT_RESTART','text':''}";
+        answers.add(IntStream.of(1, 2, 3)
+                .mapToObj(refusal::formatted)
+                .collect(Collectors.joining(",", "{'incidents':[", "]}"))
+                .replace('\'', '"'));
+        answers.add("{\"bundle\":\"\"}");
+        answer = "{\"bundle\":\"/data/bundles/b\"}";
+
+        assertThat(run("keeper", "incidents").messages()).endsWith("muster keeper heap orders.m2\n");
+    }
+
+    @Test
     void incidentLeadsToWhatHoldsTheMemory() throws IOException {
         Path dump = Files.write(folder.resolve("heap.hprof.gz"), SampleDump.gzip(SampleDump.of("A\nLL", 1)));
         answer = INCIDENTS
