@@ -68,7 +68,7 @@ public final class ExplainCommand implements Callable<Integer> {
             SimilarServices.suggest(client, namespace, target.service()).ifPresent(output::printMessage);
         }
         if (output.isTable()) {
-            MemoryReplacements.last(client, query, Instant.now()).ifPresent(output::printMessage);
+            MemoryIncidents.last(client, query, Instant.now()).ifPresent(output::printMessage);
         }
         return ExitCode.OK;
     }

@@ -61,6 +61,19 @@ final class ExplainCommandTest {
     }
 
     @Test
+    void newerMemoryErrorHidesAReplacementThatHasEnded() {
+        shell.muster.explanations = new Explanations(POSITION, List.of());
+        addIncident("memory_error_with_restart_after", Duration.ofHours(3));
+        addIncident("memory_error_without_restart", Duration.ofHours(2));
+        assertThat(shell.run("explain", "orders").messages())
+                .contains("a had a memory error and got no larger size")
+                .doesNotContain("replacement");
+
+        addIncident("memory_error_with_restart_before", Duration.ofHours(1));
+        assertThat(shell.run("explain", "orders").messages()).contains("a began a replacement");
+    }
+
+    @Test
     void searchForReplacementsEndsAmongManyEventsAndSaysSo() {
         shell.muster.explanations = new Explanations(POSITION, List.of());
         addIncident("memory_error_with_restart_after", Duration.ofHours(2));

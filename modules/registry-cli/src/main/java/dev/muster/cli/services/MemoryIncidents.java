@@ -13,19 +13,22 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Iterator;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /**
- * Finds replacements for lack of memory. The instance keeps its id and serves on, so its explanation does not show
- * them. Stateless.
+ * Finds the memory errors that keepers have reported. The instance keeps its id and may serve on, so its explanation
+ * does not show them. Stateless.
  */
-final class MemoryReplacements {
+final class MemoryIncidents {
     private static final Duration RECENT = Duration.ofDays(1);
     private static final int MAX_EVENTS = 2_000;
-    private static final String KIND =
-            IncidentType.MEMORY_ERROR_WITH_RESTART_AFTER.name().toLowerCase(Locale.ROOT);
+    private static final Map<String, String> PREDICATES = Map.of(
+            kind(IncidentType.MEMORY_ERROR_WITH_RESTART_BEFORE), "began a replacement for lack of memory",
+            kind(IncidentType.MEMORY_ERROR_WITH_RESTART_AFTER), "had a replacement for lack of memory",
+            kind(IncidentType.MEMORY_ERROR_WITHOUT_RESTART), "had a memory error and got no larger size");
 
-    private MemoryReplacements() {}
+    private MemoryIncidents() {}
 
     /** Describes the last one among the instances of a query, if it is recent. */
     static Optional<String> last(MusterClient client, LookupQuery instances, Instant now) {
@@ -41,11 +44,11 @@ final class MemoryReplacements {
             Iterator<RegistryEvent> events = client.events().list(query).iterator();
             for (int read = 0; events.hasNext(); read++) {
                 RegistryEvent event = events.next();
-                if (event.kind().equals(KIND)) {
+                if (PREDICATES.containsKey(event.kind())) {
                     return describe(event);
                 }
                 if (read == MAX_EVENTS) {
-                    return Optional.of("replacements for lack of memory were searched only back to " + time(event)
+                    return Optional.of("memory errors were searched only back to " + time(event)
                             + ", because the service has many events; see 'muster keeper incidents' on its hosts");
                 }
             }
@@ -60,8 +63,12 @@ final class MemoryReplacements {
 
     private static Optional<String> describe(RegistryEvent event) {
         return event.key()
-                .map(key -> key.id() + " had a replacement for lack of memory at " + time(event)
+                .map(key -> key.id() + " " + PREDICATES.get(event.kind()) + " at " + time(event)
                         + ", see 'muster keeper incidents' on its host: " + event.cause());
+    }
+
+    private static String kind(IncidentType type) {
+        return type.name().toLowerCase(Locale.ROOT);
     }
 
     private static Instant time(RegistryEvent event) {
