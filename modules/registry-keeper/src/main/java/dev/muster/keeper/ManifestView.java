@@ -48,7 +48,9 @@ final class ManifestView {
         return Overlap.obstacle(manifest)
                         .map(obstacle -> "stops the process first, because " + obstacle)
                         .orElse("overlaps with the old process")
-                + (manifest.replacesEarly() ? "; it also begins when the heap of a JVM is nearly full" : "");
+                + (manifest.replacesEarly()
+                        ? "; it also begins when the heap of a JVM is nearly full and can grow"
+                        : "");
     }
 
     private static String endpoints(Listing listing) {

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  *
  * @param liveBytes the size of all reachable objects, including softly reachable ones
  * @param softReferences the number of soft references. Subclasses are recognized by "Soft" in their names
- * @param largest a text of at most 500 characters that names the largest classes, and the next one outside the JDK
+ * @param largest a text of at most 500 characters that names the largest classes, and the largest outside the JDK
  */
 public record ClassHistogram(long liveBytes, long softReferences, String largest) {
     /** The diagnostic command. It stops the JVM for a full collection and a walk of the heap. */
@@ -25,15 +25,17 @@ public record ClassHistogram(long liveBytes, long softReferences, String largest
             "boolean");
     private static final int NAMED_CLASSES = 3;
     private static final int MAX_TEXT_CHARS = 300;
-    private static final int OTHER_CLASSES = 1;
     private static final int MAX_OTHER_CHARS = 200;
+
+    /** A class with a smaller part of the heap is most often one of a framework, and would mislead. */
+    private static final int MIN_OTHER_FRACTION = 1_000;
 
     /** Parses the rows, which are sorted by size; empty if there are none. */
     public static Optional<ClassHistogram> parse(String output) {
         long live = 0;
         long soft = 0;
         int rows = 0;
-        int otherRows = 0;
+        boolean namesOther = false;
         StringBuilder largest = new StringBuilder();
         StringBuilder others = new StringBuilder();
         for (String line : output.lines().toList()) {
@@ -45,11 +47,13 @@ public record ClassHistogram(long liveBytes, long softReferences, String largest
             long bytes = Long.parseLong(row.group(2));
             live += bytes;
             soft += SOFT.matcher(row.group(4)).find() ? Long.parseLong(row.group(1)) : 0;
+            boolean isOther = !line.contains(" (java.") && !line.contains(" (jdk.");
             if (rows++ < NAMED_CLASSES) {
                 append(largest, "largest classes: ", row, MAX_TEXT_CHARS);
-            } else if (!line.contains(" (java.") && !line.contains(" (jdk.") && otherRows++ < OTHER_CLASSES) {
+            } else if (isOther && !namesOther && bytes >= live / MIN_OTHER_FRACTION) {
                 append(others, "; next outside the JDK: ", row, MAX_OTHER_CHARS);
             }
+            namesOther |= isOther;
         }
         return rows == 0
                 ? Optional.empty()

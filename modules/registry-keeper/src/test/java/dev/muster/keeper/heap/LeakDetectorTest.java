@@ -148,13 +148,18 @@ final class LeakDetectorTest {
     }
 
     @Test
-    void histogramAlsoNamesAClassOutsideTheJdk() {
+    void histogramAlsoNamesTheLargestClassOutsideTheJdkUnlessThatIsTiny() {
         String jdk = "1: 9 2097152 [B (java.base@25)\n".repeat(6);
 
-        assertThat(ClassHistogram.parse(jdk + "7: 5 2048 shop.Line\n8: 5 1024 shop.Order (shop@1)\n")
-                        .orElseThrow()
-                        .largest())
-                .endsWith("byte[] 2 MB; next outside the JDK: shop.Line 2 KB");
+        assertThat(largest(jdk + "7: 5 40960 shop.Line\n8: 5 20480 shop.Order (shop@1)\n"))
+                .endsWith("byte[] 2 MB; next outside the JDK: shop.Line 40 KB");
+        assertThat(largest(jdk + "7: 5 2048 shop.Line\n")).endsWith("byte[] 2 MB");
+        assertThat(largest("1: 5 4194304 shop.Order\n" + jdk + "8: 5 40960 shop.Line\n"))
+                .isEqualTo("largest classes: shop.Order 4 MB, byte[] 2 MB, byte[] 2 MB");
+    }
+
+    private static String largest(String histogram) {
+        return ClassHistogram.parse(histogram).orElseThrow().largest();
     }
 
     private OptionalInt firstReport(DoubleUnaryOperator live) {
