@@ -37,11 +37,16 @@ final class MemoryHealing {
     private final RefusedErrors refusals;
 
     MemoryHealing(
-            Supplier<Manifest> inForce, MemoryRecord stored, HostFacts host, Consumer<Action> actions, Instant now) {
+            Supplier<Manifest> inForce,
+            MemoryRecord stored,
+            RefusedErrors refusals,
+            HostFacts host,
+            Consumer<Action> actions,
+            Instant now) {
         this.inForce = inForce;
         this.host = host;
         this.actions = actions;
-        this.refusals = new RefusedErrors(actions);
+        this.refusals = refusals;
         this.grown = new GrownSizes(stored, host.totalMemory());
 
         Map<MemoryOption, Integer> counts = stored.replacements();
@@ -75,11 +80,6 @@ final class MemoryHealing {
         if (budgets.values().removeIf(budget -> now.isAfter(budget.last().plus(QUIET_PERIOD)))) {
             refusals.renew();
         }
-    }
-
-    /** See {@link RefusedErrors#tick}. */
-    void diagnoseRefused(Instant now) {
-        refusals.tick(now);
     }
 
     /** Forgets all growths, and renews all budgets. */

@@ -150,7 +150,7 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
 
     @Override
     public boolean isPausedByKeeper() {
-        return process.isSpared(now()) || (watch != null && watch.pausesJvm());
+        return watch != null && watch.pausesJvm();
     }
 
     /** Writes the bundle of this process on a worker thread, and returns what it shows. */

@@ -9,35 +9,40 @@ import java.time.Instant;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the memory errors that lead to no replacement. Errors of one kind share an incident while the reason stays,
- * and that has at most one bundle, so a unit that keeps failing neither fills the archive nor delays each restart. A
- * heap dump pauses the JVM, so the bundle waits until the JVM gets no calls. No I/O; not thread-safe.
+ * Follows the memory errors that lead to no replacement. The errors of one process share an incident while their kind
+ * and the reason stay, and so do all retries of a unit that was given up. An incident has at most one bundle. A heap
+ * dump pauses the JVM, so the bundle waits until the JVM gets no calls. No I/O; not thread-safe.
  */
 final class RefusedErrors {
     private static final class Report {
+        final long start;
         final MemoryGrowth.Reason reason;
         final String name;
         boolean hasBundle;
 
-        Report(MemoryGrowth.Reason reason, String name) {
+        Report(long start, MemoryGrowth.Reason reason, String name) {
+            this.start = start;
             this.reason = reason;
             this.name = name;
         }
     }
 
-    /** A process that may soon fail by its error. */
+    /** The last process that has run out of memory. A failure up to the given time is a consequence. */
     private record Suspect(UnitProcess process, MemoryError error, Report report, Instant until) {}
 
+    private final BooleanSupplier hasGivenUp;
     private final Consumer<Action> actions;
     private final Map<MemoryErrorKind, Report> reports = new EnumMap<>(MemoryErrorKind.class);
     private @Nullable Suspect suspect;
 
-    RefusedErrors(Consumer<Action> actions) {
+    RefusedErrors(BooleanSupplier hasGivenUp, Consumer<Action> actions) {
+        this.hasGivenUp = hasGivenUp;
         this.actions = actions;
     }
 
@@ -45,8 +50,10 @@ final class RefusedErrors {
     void add(
             UnitProcess process, MemoryError error, MemoryGrowth.Refused refusal, Supplier<String> names, Instant now) {
         Report report = reports.get(error.kind());
-        if (report == null || report.reason != refusal.reason()) {
-            report = new Report(refusal.reason(), names.get());
+        if (report == null
+                || report.reason != refusal.reason()
+                || (report.start != process.start() && !hasGivenUp.getAsBoolean())) {
+            report = new Report(process.start(), refusal.reason(), names.get());
             reports.put(error.kind(), report);
             actions.accept(new Action.RecordIncident(
                     IncidentType.MEMORY_ERROR_WITHOUT_RESTART,
@@ -54,7 +61,7 @@ final class RefusedErrors {
                     refusal.reason() + ": " + refusal.text() + "; " + error.describe() + " (pid " + process.pid() + ")"
                             + error.evidenceClause()));
         }
-        if (error.isExhaustion() && !report.hasBundle) {
+        if (error.isExhaustion()) {
             suspect = new Suspect(process, error, report, now.plus(PendingError.AFTERMATH));
         }
     }
@@ -70,26 +77,33 @@ final class RefusedErrors {
         reports.clear();
     }
 
-    /** Orders the bundle if it is due. Has to precede the step that kills a hung process. */
-    void tick(Instant now) {
-        Suspect due = suspect;
-        if (due == null || now.isAfter(due.until()) || isStopped(due.process())) {
-            suspect = null;
-        } else if (due.process().phase() != Phase.READY) {
-            suspect = null;
-            due.report().hasBundle = true;
-            UnitProcess process = due.process();
-            process.spareUntil(now.plus(Replacement.HUNG_ALONE));
-            actions.accept(new Action.Diagnose(
-                    process,
-                    due.report().name,
-                    due.error().facts(),
-                    Optional.empty(),
-                    summary -> process.spareUntil(Instant.MIN)));
-        }
+    /** The error with which the present phase of a process has begun, or that has followed. */
+    Optional<MemoryError> causeOfPhase(UnitProcess process) {
+        return Optional.ofNullable(suspect)
+                .filter(last -> last.process() == process && !process.since().isAfter(last.until()))
+                .map(Suspect::error);
     }
 
-    private static boolean isStopped(UnitProcess process) {
-        return !process.isActive() && process.failure().isEmpty();
+    /** Orders the bundle if it is due. Has to precede the step that kills a hung process. */
+    void diagnose(Instant now) {
+        Suspect last = suspect;
+        if (last == null || last.report().hasBundle || now.isAfter(last.until()) || !hasFailed(last.process())) {
+            return;
+        }
+        UnitProcess process = last.process();
+        last.report().hasBundle = true;
+        process.spareUntil(now.plus(Replacement.HUNG_ALONE));
+        actions.accept(new Action.Diagnose(
+                process,
+                last.report().name,
+                last.error().facts(),
+                Optional.empty(),
+                summary -> process.spareUntil(Instant.MIN)));
+    }
+
+    private static boolean hasFailed(UnitProcess process) {
+        return process.isActive()
+                ? process.phase() != Phase.READY
+                : process.failure().isPresent();
     }
 }

@@ -122,18 +122,25 @@ final class RestartPolicy {
         }
     }
 
-    /** Reports a process that gets no calls for a long time, and that no liveness probe will end. */
-    void reportIfStuck(UnitProcess process, Instant now) {
-        if (process.phase() == Phase.UNREADY
+    /** Whether a process has got no calls for a long time, and no liveness probe will end it. */
+    static boolean isStuck(UnitProcess process, Instant now) {
+        return process.phase() == Phase.UNREADY
                 && process.manifest().alive().isEmpty()
-                && !process.since().equals(reportedUnready)
-                && !now.isBefore(process.since().plus(LONG_UNREADY))) {
+                && !now.isBefore(process.since().plus(LONG_UNREADY));
+    }
+
+    static String describeStuck(UnitProcess process) {
+        return "process " + process.pid() + " has not been ready for " + format(LONG_UNREADY);
+    }
+
+    void reportStuck(UnitProcess process) {
+        if (!process.since().equals(reportedUnready)) {
             reportedUnready = process.since();
             recordIncident(
                     IncidentType.PROCESS_UNREADY,
                     process.start(),
-                    "process " + process.pid() + " has not been ready for " + format(LONG_UNREADY)
-                            + "; only a manifest with the probe alive restarts it");
+                    describeStuck(process)
+                            + "; only a manifest with the probe alive restarts it, or 'muster keeper restart'");
         }
     }
 

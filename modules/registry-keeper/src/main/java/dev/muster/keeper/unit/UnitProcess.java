@@ -404,7 +404,7 @@ final class UnitProcess {
         keptUntil = Instant.MIN;
     }
 
-    /** Gives a JVM time for a heap dump: no failed probe shows a hang, and a hung process is not killed. */
+    /** Gives a JVM time for a heap dump: it does not begin to count as hung, and is not killed as such. */
     void spareUntil(Instant end) {
         sparedUntil = end;
     }

@@ -132,6 +132,11 @@ final class UnitProcesses {
         return lastStart + 1;
     }
 
+    /** The number of the start that takes the place of a process. */
+    long startAfter(UnitProcess process) {
+        return successor == null || successor == process ? nextStart() : successor.start();
+    }
+
     /**
      * Starts the current process again, with the same log and ports.
      *

@@ -31,6 +31,7 @@ final class UnitStateMachine {
     private final String boot;
     private final List<Action> actions = new ArrayList<>();
     private final RestartPolicy restarts;
+    private final RefusedErrors refusals;
     private final MemoryHealing memory;
     private final UnitManifests manifests;
     private final UnitProcesses processes;
@@ -63,7 +64,8 @@ final class UnitStateMachine {
         UnitFile.Lifecycle lifecycle = stored.lifecycle();
         manifests = new UnitManifests(manifest, lifecycle == null ? null : lifecycle.manifests(), target.isPresent());
         restarts = new RestartPolicy(manifests::inForce, stored.memo(), host, actions::add, now);
-        memory = new MemoryHealing(manifests::inForce, stored.memory(), host, actions::add, now);
+        refusals = new RefusedErrors(restarts::hasGivenUp, actions::add);
+        memory = new MemoryHealing(manifests::inForce, stored.memory(), refusals, host, actions::add, now);
         processes = new UnitProcesses(manifests, stored, target, memory.grown()::sizesFor, actions::add, now);
         deployments = new Deployments(manifests, processes, restarts, memory, actions::add);
         if (target.isPresent()) {
@@ -197,8 +199,8 @@ final class UnitStateMachine {
         UnitProcess current = processes.current();
         memory.tick(now);
         restarts.tick(current, now);
-        if (!paused) {
-            restarts.reportIfStuck(current, now);
+        if (!paused && RestartPolicy.isStuck(current, now)) {
+            stuck(current, now);
         }
         deployments.tick(now);
         if (!paused && current.isServing() && processes.replacement().isEmpty()) {
@@ -209,7 +211,7 @@ final class UnitStateMachine {
             failed(current, "a memory error during the start", now);
         }
         if (!paused && shouldRun()) {
-            memory.diagnoseRefused(now);
+            refusals.diagnose(now);
         }
         processes.tick(now);
         deployments.tick(now);
@@ -218,6 +220,16 @@ final class UnitStateMachine {
         } else if (current.phase() == Phase.DOWN) {
             startIfDue((hasRun || mayStart) && restarts.isDue(paused, now), now);
         }
+    }
+
+    /** A JVM that has run out of memory would have been replaced if it could grow, so it needs no liveness probe. */
+    private void stuck(UnitProcess process, Instant now) {
+        refusals.causeOfPhase(process)
+                .filter(error -> process.manifest().memory().restarts() > 0)
+                .ifPresentOrElse(
+                        error -> hung(
+                                process, RestartPolicy.describeStuck(process) + ", after " + error.describe(), now),
+                        () -> restarts.reportStuck(process));
     }
 
     private void startIfDue(boolean isDue, Instant now) {
@@ -305,9 +317,9 @@ final class UnitStateMachine {
     void hung(UnitProcess process, String reason, Instant now) {
         if (process.isServing() && now.isBefore(pausedUntil)) {
             readinessProbed(process, false, now);
-        } else if (process.isServing()) {
+        } else if (process.isServing() && !process.isSpared(now)) {
             hang(process, "hung: " + reason, now);
-            restarts.hung(reason, processes.nextStart());
+            restarts.hung(reason, processes.startAfter(process));
         }
     }
 

@@ -6,6 +6,7 @@ import static dev.muster.keeper.memory.MemoryErrorKind.STACK;
 import static dev.muster.keeper.unit.SimulatedHost.OVERLAP;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.memory.JvmFacts;
 import dev.muster.keeper.memory.MemoryErrorKind;
 import dev.muster.keeper.memory.MemoryOption;
@@ -261,25 +262,70 @@ final class ReplacementTest {
         assertThat(host.bundles.get(name).hasDump()).isEqualTo(hasDump);
     }
 
-    @Test
-    void bundleDelaysOnlyTheFirstRestartAndOnlyForAWhile() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void bundleDelaysTheRestartOnlyForAWhile(boolean isUnreadyFirst) {
         start(JAVA, OVERLAP, "memory: {restarts: 0}");
         host.finishesBundles = false;
+        host.error(serving(), HEAP, false);
+        host.machine.readinessProbed(serving(), !isUnreadyFirst, host.now);
+        host.programs.get(1L).hangs = true;
 
-        assertThat(secondsUntilAFullJvmIsKilled()).isBetween(15, 17);
-        host.run(10);
-        assertThat(secondsUntilAFullJvmIsKilled()).isLessThan(3);
+        host.run(14);
+        assertThat(serving().phase()).isEqualTo(isUnreadyFirst ? Phase.UNREADY : Phase.HUNG);
+        host.run(4);
+        assertThat(host.programs).containsOnlyKeys(2L);
     }
 
-    private int secondsUntilAFullJvmIsKilled() {
-        long start = serving().start();
-        host.error(serving(), HEAP, false);
-        host.programs.get(start).hangs = true;
-        int seconds = 0;
-        for (; seconds < 60 && host.programs.containsKey(start); seconds++) {
-            host.run(1);
+    @Test
+    void eachProcessHasItsOwnIncidentAndBundleUntilTheUnitIsGivenUp() {
+        start(JAVA, OVERLAP, "memory: {restarts: 0}", "restart: {budget: 2}");
+        for (int failure = 0; failure < 6; failure++) {
+            for (int second = 0; second < 60 && !serving().isServing(); second++) {
+                host.run(1);
+            }
+            for (int error = 0; error < 2; error++) {
+                host.error(serving(), HEAP, false);
+                host.run(1);
+            }
+            host.exit(serving());
         }
-        return seconds;
+
+        assertThat(serving().start()).isEqualTo(6);
+        assertThat(host.memoryIncidents()).hasSize(3);
+        assertThat(host.bundles).hasSize(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"cap: 64MiB,0,PROCESS_HUNG", "cap: 64MiB,70,PROCESS_UNREADY", "restarts: 0,0,PROCESS_UNREADY"})
+    void jvmThatStaysUnreadyAfterItsErrorNeedsNoLivenessProbe(String memory, int secondsAfterError, String outcome) {
+        start(JAVA, OVERLAP, "memory: {" + memory + "}");
+        host.error(serving(), HEAP, false);
+        host.run(secondsAfterError);
+        host.programs.get(1L).age = -1_000;
+        host.machine.readinessProbed(serving(), false, host.now);
+        host.run(29);
+        assertThat(host.journal).hasSize(1);
+
+        host.run(10);
+        assertThat(host.journal.get(1).type()).isEqualTo(outcome);
+        assertThat(host.serves()).isEqualTo(outcome.equals("PROCESS_HUNG"));
+    }
+
+    @Test
+    void hangBesideASuccessorSharesNoIdWithTheHangOfThatSuccessor() {
+        start(JAVA, OVERLAP);
+        host.error(serving(), HEAP, false);
+        host.run(1);
+        for (long start : List.of(1L, 2L)) {
+            host.programs.get(start).hangs = true;
+            host.run(10);
+        }
+
+        assertThat(host.journal)
+                .filteredOn(incident -> incident.type().equals("PROCESS_HUNG"))
+                .extracting(Incident::id)
+                .containsExactly("orders.2", "orders.3");
     }
 
     @Test
