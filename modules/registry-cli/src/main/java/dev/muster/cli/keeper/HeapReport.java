@@ -26,6 +26,10 @@ final class HeapReport {
     static final String OTHER_DUMPS = "this command also reads the file of 'jcmd PID GC.heap_dump /tmp/leak.hprof',"
             + " and that of a JVM with -XX:+HeapDumpOnOutOfMemoryError";
 
+    /** Why a recent memory error has no bundle. */
+    static final String WHEN = "the keeper writes the bundle of a memory error only when the JVM gets no more calls,"
+            + " so after a recent error, try again in a minute";
+
     private static final String DUMP = "heap.hprof.gz";
     private static final int MIN_PERCENT = 3;
 
@@ -45,6 +49,11 @@ final class HeapReport {
     /** The sentence that leads from an incident to this report. */
     static String hint(String incident) {
         return TerminalText.line("to see what holds the memory: muster keeper heap " + incident);
+    }
+
+    /** Takes the place of {@link #hint} for a memory error without a bundle. An older dump may show another leak. */
+    static String pending(String incident) {
+        return TerminalText.line(incident + " has no heap dump now; " + WHEN);
     }
 
     /** Analyses a dump, or that in the folder of a bundle. */

@@ -48,9 +48,6 @@ public final class KeeperCommand {
                     + "ready within the 'start' time of the unit; the keeper continues to try.";
     private static final String DEFAULT_DATA = "/var/lib/muster-keeper";
 
-    /** Each memory error costs a request. */
-    private static final int SEARCHED_FOR_A_BUNDLE = 5;
-
     private final Context context;
 
     @Option(
@@ -252,11 +249,8 @@ public final class KeeperCommand {
         request.addProperty("limit", limit);
         JsonObject answer = socket().send(request);
         context.output().list(IncidentView.COLUMNS, IncidentView.incidents(answer), () -> answer);
-        IncidentView.memoryErrors(answer).stream()
-                .limit(SEARCHED_FOR_A_BUNDLE)
-                .filter(this::hasBundle)
-                .findFirst()
-                .map(HeapReport::hint)
+        IncidentView.lastMemoryError(answer)
+                .map(id -> lacksBundle(id) ? HeapReport.pending(id) : HeapReport.hint(id))
                 .ifPresent(context.output()::printMessage);
         return ExitCode.OK.number();
     }
@@ -270,6 +264,8 @@ public final class KeeperCommand {
         output.printMessage(bundle.isEmpty() ? "it has no bundle" : "bundle: " + bundle);
         if (HeapReport.hasDump(bundle)) {
             output.printMessage(HeapReport.hint(id));
+        } else if (bundle.isEmpty()) {
+            IncidentView.lastMemoryError(answer).map(HeapReport::pending).ifPresent(output::printMessage);
         }
         return ExitCode.OK.number();
     }
@@ -294,17 +290,17 @@ public final class KeeperCommand {
         if (path.isEmpty()) {
             throw new CliException(
                     ExitCode.REFUSED,
-                    "incident " + source + " has no bundle (expected: a memory error of a JVM that gets no more"
-                            + " calls, whose bundle is complete and still kept); " + HeapReport.OTHER_DUMPS);
+                    "incident " + source + " has no bundle (expected: a memory error whose bundle is still kept); "
+                            + HeapReport.WHEN + "; " + HeapReport.OTHER_DUMPS);
         }
         HeapReport.print(Path.of(path), context.output());
         return ExitCode.OK.number();
     }
 
     /** The list is already printed, so a keeper that has ended meanwhile must not change the exit code. */
-    private boolean hasBundle(String id) {
+    private boolean lacksBundle(String id) {
         try {
-            return !findIncident(id).get("bundle").getAsString().isEmpty();
+            return findIncident(id).get("bundle").getAsString().isEmpty();
         } catch (CliException unknown) {
             return false;
         }

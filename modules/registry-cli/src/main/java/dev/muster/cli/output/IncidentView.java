@@ -2,10 +2,8 @@
 package dev.muster.cli.output;
 
 import com.google.gson.JsonObject;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
 
 /** Formats the incidents of a keeper as table rows. The input is the JSON answer of the keeper. Stateless. */
 public final class IncidentView {
@@ -17,9 +15,6 @@ public final class IncidentView {
             .text("TEXT", incident -> UnitView.text(incident, "text"))
             .details("INCIDENT");
 
-    private static final Set<String> TYPES_WITH_BUNDLES =
-            Set.of("MEMORY_ERROR_WITH_RESTART_AFTER", "MEMORY_ERROR_WITHOUT_RESTART");
-
     private IncidentView() {}
 
     /** Returns the incidents in an answer of the keeper. */
@@ -27,13 +22,11 @@ public final class IncidentView {
         return UnitView.objects(answer, "incidents");
     }
 
-    /** Returns the ids of the incidents that may have a bundle, the newest first. */
-    public static List<String> memoryErrors(JsonObject answer) {
-        List<JsonObject> newestFirst = new ArrayList<>(incidents(answer));
-        Collections.reverse(newestFirst);
-        return newestFirst.stream()
-                .filter(incident -> TYPES_WITH_BUNDLES.contains(UnitView.text(incident, "type")))
+    /** Returns the id of the newest incident that reports a memory error. */
+    public static Optional<String> lastMemoryError(JsonObject answer) {
+        return incidents(answer).stream()
+                .filter(incident -> UnitView.text(incident, "type").startsWith("MEMORY_ERROR_"))
                 .map(incident -> UnitView.text(incident, "id"))
-                .toList();
+                .reduce((older, newer) -> newer);
     }
 }

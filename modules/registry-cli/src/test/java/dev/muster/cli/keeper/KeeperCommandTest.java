@@ -212,16 +212,17 @@ final class KeeperCommandTest {
     }
 
     @Test
-    void listLeadsToTheNewestMemoryErrorThatHasABundle() {
-        String refusal =
-                "{'number':%d,'id':'orders.m%<d','atMillis':0,'type':'MEMORY_ERROR_WITHOUT_RESTART','text':''}";
-        answers.add(IntStream.of(1, 2, 3)
-                .mapToObj(refusal::formatted)
-                .collect(Collectors.joining(",", "{'incidents':[", "]}"))
-                .replace('\'', '"'));
-        answers.add("{\"bundle\":\"\"}");
-        answer = "{\"bundle\":\"/data/bundles/b\"}";
+    void dumpOfAnOlderErrorIsNotOfferedForANewOne() {
+        answer = """
+                {"incidents":[{"number":1,"id":"orders.m1","atMillis":0,"type":"MEMORY_ERROR_WITH_RESTART_AFTER"},\
+                {"number":2,"id":"orders.m2","atMillis":0,"type":"MEMORY_ERROR_WITHOUT_RESTART"}],"bundle":""}""";
 
+        assertThat(run("keeper", "incidents").messages())
+                .contains("orders.m2 has no heap dump now", "try again")
+                .doesNotContain("orders.m1");
+        assertThat(run("keeper", "incident", "orders.m2").messages()).contains("it has no bundle", "try again");
+
+        answer = answer.replace("\"bundle\":\"", "\"bundle\":\"/data/bundles/b");
         assertThat(run("keeper", "incidents").messages()).endsWith("muster keeper heap orders.m2\n");
     }
 
