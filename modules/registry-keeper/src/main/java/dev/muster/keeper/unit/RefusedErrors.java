@@ -62,8 +62,18 @@ final class RefusedErrors {
                             + error.evidenceClause()));
         }
         if (error.isExhaustion()) {
-            suspect = new Suspect(process, error, report, now.plus(PendingError.AFTERMATH));
+            suspect = new Suspect(process, mostTelling(process, error), report, now.plus(PendingError.AFTERMATH));
         }
+    }
+
+    /** A JVM with a full heap repeats its error, but can seldom print the place again. */
+    private MemoryError mostTelling(UnitProcess process, MemoryError next) {
+        return Optional.ofNullable(suspect)
+                .filter(last -> last.process() == process)
+                .map(Suspect::error)
+                .filter(first -> first.kind() == next.kind()
+                        && (first.site().isPresent() || next.site().isEmpty()))
+                .orElse(next);
     }
 
     /** An error of this kind has led to a replacement, which writes its own bundle. */

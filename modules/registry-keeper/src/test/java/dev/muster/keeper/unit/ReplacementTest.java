@@ -246,6 +246,8 @@ final class ReplacementTest {
     @CsvSource({"unready,true", "hangs,true", "exits,false"})
     void jvmThatIsNotReplacedGetsItsBundleWhenItGetsNoCalls(String failure, boolean hasDump) {
         start(JAVA, OVERLAP, "memory: {restarts: 0}");
+        String first = host.now.toString();
+        heal(HEAP);
         heal(HEAP);
         assertThat(host.bundles).as("while the JVM serves").isEmpty();
 
@@ -260,6 +262,7 @@ final class ReplacementTest {
         String name = host.journal.get(0).id().substring("orders.".length());
         assertThat(host.bundles).containsOnlyKeys(name);
         assertThat(host.bundles.get(name).hasDump()).isEqualTo(hasDump);
+        assertThat(host.bundles.get(name).facts()).containsEntry("thrown_at", first);
     }
 
     @ParameterizedTest
