@@ -83,9 +83,9 @@ public final class MemorySizing {
         if (from >= cap) {
             return new Refused(
                     Reason.MAX_SIZE,
-                    option + " is " + MemorySize.print(from) + " already, and cannot grow beyond the cap of "
+                    option + " is " + MemorySize.print(from) + " already (expected: less than the cap of "
                             + MemorySize.print(cap)
-                            + "; look for a leak, or raise the cap if the program really needs more");
+                            + "); raise the cap if the program really needs more, or look for a leak");
         }
         long to = Math.min(cap, option.increase(from, policy.growthPercent()));
         long requiredBytes = requiredBytes(option, to, options, effectiveSizes);

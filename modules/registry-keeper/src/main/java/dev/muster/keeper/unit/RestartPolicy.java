@@ -140,7 +140,7 @@ final class RestartPolicy {
                     IncidentType.PROCESS_UNREADY,
                     process.start(),
                     describeStuck(process)
-                            + "; only a manifest with the probe alive restarts it, or 'muster keeper restart'");
+                            + "; only a manifest with the probe alive restarts it; to do that now, use 'muster keeper restart'");
         }
     }
 

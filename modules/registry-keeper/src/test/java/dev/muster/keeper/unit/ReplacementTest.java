@@ -281,6 +281,20 @@ final class ReplacementTest {
     }
 
     @Test
+    void stopByAnOperatorDoesNotWaitForTheBundleOfAHungJvm() {
+        start(JAVA, OVERLAP, "memory: {restarts: 0}");
+        host.finishesBundles = false;
+        host.error(serving(), HEAP, false);
+        host.programs.get(1L).hangs = true;
+        host.run(3);
+        assertThat(host.programs).containsOnlyKeys(1L);
+
+        host.machine.stop(host.now);
+        host.run(2);
+        assertThat(host.programs).isEmpty();
+    }
+
+    @Test
     void eachProcessHasItsOwnIncidentAndBundleUntilTheUnitIsGivenUp() {
         start(JAVA, OVERLAP, "memory: {restarts: 0}", "restart: {budget: 2}");
         for (int failure = 0; failure < 6; failure++) {
