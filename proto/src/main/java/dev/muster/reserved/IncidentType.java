@@ -35,7 +35,7 @@ public enum IncidentType {
     ROUTES_KEPT_BACK,
     /** A unit is not registered, because another host has registered its id or the registry rejected it. */
     NOT_LISTED,
-    /** The process has failed its readiness probe for a long time, and the keeper does not restart it. */
+    /** The process has failed its readiness probe for some time. The text says how. */
     PROCESS_UNREADY,
     /** An operator replaces the process of a unit. One of the next two incidents follows. */
     DEPLOYMENT_STARTED,

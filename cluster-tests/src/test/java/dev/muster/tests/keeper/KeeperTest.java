@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.muster.cli.Main;
 import dev.muster.client.EventQuery;
 import dev.muster.client.EventType;
+import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
 import dev.muster.client.RegistryEvent;
 import dev.muster.client.ServiceInstance;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A keeper process, and the registrations and events of its units. */
 @ClusterTest(embedded = true, nodes = 1)
@@ -220,6 +222,30 @@ final class KeeperTest {
         explain.awaitExit(TIMEOUT);
 
         assertThat(explain.output()).contains("kept\tno\tgave-up\t", "started again 2 times in 60 s");
+    }
+
+    @Test
+    @Tag("long")
+    void explanationNamesTheProbeThatFails(TestCluster cluster, @TempDir Path folder) throws IOException {
+        Path door = Files.createFile(folder.resolve("door"));
+        host.manifest("kept", """
+                argv: [/bin/sleep, 1000]
+                register: {service: %s, endpoints: {http: {host: 127.0.0.1, port: 8080}}}
+                ready: {exec: [/usr/bin/test, -e, '%s']}
+                """.formatted(service, door));
+        keeper(cluster);
+        MusterClient client = cluster.client();
+        awaitListed(client);
+
+        Files.delete(door);
+
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(client.explain(LookupQuery.of(service))
+                                .instances()
+                                .get(0)
+                                .text())
+                        .contains("its status is down")
+                        .endsWith("process " + pid() + " is not ready; the probe ready fails: exit 1"));
     }
 
     private List<RegistryEvent> memoryErrors(MusterClient client) {

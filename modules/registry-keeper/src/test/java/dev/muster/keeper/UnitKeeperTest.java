@@ -173,6 +173,26 @@ final class UnitKeeperTest {
     }
 
     @Test
+    void nextKeeperSendsNoCallsToAProcessWhoseProbeStillFails() throws Exception {
+        Path door = Files.createFile(host.manifests().resolve("door"));
+        String probe = "ready: {exec: [/usr/bin/test, -e, '" + door + "'], every: %s}";
+        host.unit("orders", SLEEP, probe.formatted("50ms"));
+        host.start();
+        host.awaitReady("orders");
+        Files.delete(door);
+        host.awaitPhase("orders", "unready");
+        host.stop();
+
+        host.unit("orders", SLEEP, probe.formatted("5m"));
+        host.start();
+        await().atMost(TestHost.TIMEOUT)
+                .until(() -> host.phase("orders").equals("ready")
+                        || host.status("orders").get("probe").getAsString().equals("the probe ready fails: exit 1"));
+
+        assertThat(host.phase("orders")).isEqualTo("unready");
+    }
+
+    @Test
     void frozenUnitIsEndedAndStartedAgain() throws Exception {
         host.unit("orders", SLEEP);
         host.start();
@@ -227,7 +247,8 @@ final class UnitKeeperTest {
         Files.writeString(healthy, "");
 
         host.awaitRestarted("orders", pid);
-        assertThat(host.incidents("orders").get(0)).contains("PROCESS_HUNG", "does not answer");
+        assertThat(host.incidents("orders").get(0))
+                .contains("PROCESS_HUNG", "does not answer; the probe alive fails: ");
     }
 
     @Test

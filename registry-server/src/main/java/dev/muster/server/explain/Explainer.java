@@ -78,6 +78,7 @@ public record Explainer(EventHistory history, RegistryState state, LookupRequest
             head.setOmitted(all - limit).setOmittedInLookup(worst.omittedInLookup());
         }
         CheckExplanation checks = new CheckExplanation(new RunningCheckers(state));
+        ProbeExplanation probes = new ProbeExplanation(events);
         SiteExplanation sites = new SiteExplanation(state);
         // A state of the past has the maintenance of the present.
         MaintenanceExplanation maintenance = new MaintenanceExplanation(
@@ -94,7 +95,8 @@ public record Explainer(EventHistory history, RegistryState state, LookupRequest
                 Elements.of(
                         Lists.transform(
                                 explanations,
-                                each -> sites.addTo(checks.addTo(OverrideExplanation.addTo(maintenance.addTo(each))))),
+                                each -> probes.addTo(
+                                        sites.addTo(checks.addTo(OverrideExplanation.addTo(maintenance.addTo(each)))))),
                         eventBytes + pastBytes));
     }
 

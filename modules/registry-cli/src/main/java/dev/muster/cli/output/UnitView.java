@@ -43,10 +43,12 @@ public final class UnitView {
     public static Stream<String> remarks(JsonObject unit) {
         JsonObject second = unit.getAsJsonObject("second");
         return Stream.of(
+                        text(unit, "probe"),
                         second == null
                                 ? ""
                                 : "its " + text(second, "role") + ", pid " + text(second, "pid") + ", is "
-                                        + text(second, "phase"),
+                                        + text(second, "phase")
+                                        + (text(second, "probe").isEmpty() ? "" : "; " + text(second, "probe")),
                         text(unit, "changed").equals("true")
                                 ? "its manifest has changes that apply at its next start; see 'muster keeper apply'"
                                 : "",

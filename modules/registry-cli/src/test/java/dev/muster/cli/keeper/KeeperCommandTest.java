@@ -188,6 +188,18 @@ final class KeeperCommandTest {
     }
 
     @Test
+    void failingProbesOfBothProcessesAreNamed() {
+        answer = """
+                {"units":[{"unit":"orders","phase":"unready","probe":"the probe ready fails: timeout",\
+                "second":{"role":"successor","pid":7,"phase":"starting","probe":"the probe ready fails: HTTP 404"}}]}""";
+
+        assertThat(run("keeper", "ps").messages()).isEqualTo("""
+                orders: the probe ready fails: timeout
+                orders: its successor, pid 7, is starting; the probe ready fails: HTTP 404
+                """);
+    }
+
+    @Test
     void incidentsAreListed() {
         answer = INCIDENTS;
         assertThat(run("keeper", "incidents", "--unit", "orders", "--limit", "5")

@@ -13,10 +13,12 @@ import dev.muster.keeper.manifest.Manifest.Target;
 import dev.muster.keeper.manifest.Template;
 import java.io.File;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URL;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs health checks. A check that does not finish before its timeout has failed. Its thread is then interrupted, which closes its
@@ -38,6 +41,7 @@ public final class Prober implements AutoCloseable {
     private static final File DEV_NULL = new File("/dev/null");
     private static final Set<String> INHERITED_VARIABLES = Set.of("PATH", "HOME", "LANG", "LC_CTYPE", "LC_ALL");
     private static final int MAX_RUNNING = 256;
+    private static final ProbeOutcome TIMEOUT = new ProbeOutcome.Failed(CheckProblem.TIMEOUT);
     private static final Set<ProbeOutcome> NOT_CONNECTED =
             Set.of(new ProbeOutcome.Failed(CheckProblem.REFUSED), new ProbeOutcome.Failed(CheckProblem.UNREACHABLE));
 
@@ -57,18 +61,18 @@ public final class Prober implements AutoCloseable {
      * Runs one check. The timeout begins when the check gets a thread, so that silent targets cannot make the check of a healthy one
      * fail. The future never fails; cancelling it ends the check.
      */
-    public CompletableFuture<Boolean> probe(Target target, Map<String, Integer> ports, Duration timeout) {
+    public CompletableFuture<ProbeOutcome> probe(Target target, Map<String, Integer> ports, Duration timeout) {
         return probe(target, ports, timeout, command -> {});
     }
 
     /** Like the other form; {@code setup} may change how a command is started. */
-    public CompletableFuture<Boolean> probe(
+    public CompletableFuture<ProbeOutcome> probe(
             Target target, Map<String, Integer> ports, Duration timeout, Consumer<ProcessBuilder> setup) {
-        CompletableFuture<Boolean> result = new CompletableFuture<>();
-        FutureTask<Boolean> check = new FutureTask<>(() -> passes(target, ports, setup));
-        var unused = result.whenComplete((passed, cancelled) -> check.cancel(true));
+        CompletableFuture<ProbeOutcome> result = new CompletableFuture<>();
+        FutureTask<ProbeOutcome> check = new FutureTask<>(() -> outcome(target, ports, setup));
+        var unused = result.whenComplete((outcome, cancelled) -> check.cancel(true));
         threads.execute(() -> {
-            var unusedSame = result.completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS);
+            var unusedSame = result.completeOnTimeout(TIMEOUT, timeout.toMillis(), TimeUnit.MILLISECONDS);
             result.complete(run(check));
         });
         return result;
@@ -80,23 +84,38 @@ public final class Prober implements AutoCloseable {
         sockets.close();
     }
 
-    private static boolean run(FutureTask<Boolean> check) {
+    private static ProbeOutcome run(FutureTask<ProbeOutcome> check) {
         check.run();
         try {
             return check.get();
-        } catch (ExecutionException | CancellationException failed) {
-            return false;
+        } catch (ExecutionException e) {
+            return outcomeOf(e.getCause());
+        } catch (CancellationException e) {
+            return TIMEOUT;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return false;
+            return new ProbeOutcome.Unknown("the keeper ends");
         }
     }
 
-    private boolean passes(Target target, Map<String, Integer> ports, Consumer<ProcessBuilder> setup)
+    private static ProbeOutcome outcomeOf(@Nullable Throwable failure) {
+        if (failure instanceof UnknownHostException) {
+            return new ProbeOutcome.Failed(CheckProblem.UNKNOWN_NAME);
+        }
+        if (failure instanceof ConnectException) {
+            return new ProbeOutcome.Failed(CheckProblem.REFUSED);
+        }
+        // Other messages may quote a URL with a secret.
+        return failure instanceof IOException
+                ? new ProbeOutcome.Unknown(String.valueOf(failure.getMessage()))
+                : new ProbeOutcome.Failed(CheckProblem.INVALID);
+    }
+
+    private ProbeOutcome outcome(Target target, Map<String, Integer> ports, Consumer<ProcessBuilder> setup)
             throws IOException, InterruptedException, ExecutionException {
         if (target instanceof Target.Tcp tcp) {
             int port = Integer.parseInt(Template.fill(tcp.port(), ports));
-            return passes(new ProbeRequest(Sender.KEEPER, Protocol.TCP, "", "", null), host(tcp.host(), port), port);
+            return ask(new ProbeRequest(Sender.KEEPER, Protocol.TCP, "", "", null), host(tcp.host(), port), port);
         }
         if (target instanceof Target.Http http) {
             // Unlike URI, URL finds a host that has an underscore.
@@ -106,15 +125,15 @@ public final class Prober implements AutoCloseable {
             String authority = url.getHost() + (port == url.getDefaultPort() ? "" : ":" + port);
             String path = (url.getPath().isEmpty() ? "/" : "") + url.getFile();
             ProbeTls tls = url.getProtocol().equals("https") ? tls(url.getHost(), port) : null;
-            return passes(new ProbeRequest(Sender.KEEPER, Protocol.HTTP, authority, path, tls), url.getHost(), port);
+            return ask(new ProbeRequest(Sender.KEEPER, Protocol.HTTP, authority, path, tls), url.getHost(), port);
         }
         if (target instanceof Target.Grpc grpc) {
             int port = Integer.parseInt(Template.fill(grpc.port(), ports));
             String host = host(grpc.host(), port);
             String authority = (host.indexOf(':') < 0 || host.startsWith("[") ? host : "[" + host + "]") + ":" + port;
-            return passes(new ProbeRequest(Sender.KEEPER, Protocol.GRPC, authority, grpc.service(), null), host, port);
+            return ask(new ProbeRequest(Sender.KEEPER, Protocol.GRPC, authority, grpc.service(), null), host, port);
         }
-        return commandSucceeds(
+        return execute(
                 ((Target.Exec) target)
                         .argv().stream()
                                 .map(argument -> Template.fill(argument, ports))
@@ -123,22 +142,24 @@ public final class Prober implements AutoCloseable {
     }
 
     /** Asks the first address of the host. For gRPC, asks the first one that accepts a connection, as a channel does. */
-    private boolean passes(ProbeRequest request, String host, int port)
+    private ProbeOutcome ask(ProbeRequest request, String host, int port)
             throws IOException, InterruptedException, ExecutionException {
+        ProbeOutcome last = new ProbeOutcome.Failed(CheckProblem.UNKNOWN_NAME);
         for (InetAddress address : InetAddress.getAllByName(host)) {
             CompletableFuture<ProbeOutcome> outcome = new CompletableFuture<>();
             CompletableFuture<Runnable> abort = CompletableFuture.supplyAsync(
                     () -> sockets.start(request, new InetSocketAddress(address, port), outcome::complete),
                     sockets.thread());
             try {
-                if (request.protocol() != Protocol.GRPC || !NOT_CONNECTED.contains(outcome.get())) {
-                    return outcome.get().equals(ProbeOutcome.PASSED);
+                last = outcome.get();
+                if (request.protocol() != Protocol.GRPC || !NOT_CONNECTED.contains(last)) {
+                    break;
                 }
             } finally {
                 var unused = abort.thenAcceptAsync(Runnable::run, sockets.thread());
             }
         }
-        return false;
+        return last;
     }
 
     /** The JVM has to trust the certificate, and the certificate has to name the host. */
@@ -156,12 +177,12 @@ public final class Prober implements AutoCloseable {
         return host.equals(Target.ANY_ADDRESS)
                 ? ListenerTable.read(port).addresses().stream()
                         .findFirst()
-                        .orElseThrow(() -> new IOException("no process listens on port " + port))
+                        .orElseThrow(() -> new ConnectException("no process listens on port " + port))
                         .getHostAddress()
                 : host;
     }
 
-    private static boolean commandSucceeds(List<String> argv, Consumer<ProcessBuilder> setup)
+    private static ProbeOutcome execute(List<String> argv, Consumer<ProcessBuilder> setup)
             throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(argv)
                 .redirectErrorStream(true)
@@ -171,7 +192,8 @@ public final class Prober implements AutoCloseable {
         setup.accept(builder);
         Process process = builder.start();
         try {
-            return process.waitFor() == 0;
+            int code = process.waitFor();
+            return code == 0 ? ProbeOutcome.PASSED : new ProbeOutcome.Failed(new CheckProblem("exit " + code));
         } catch (InterruptedException e) {
             // A script often waits for a child. Children can be found only while their parent lives.
             List<ProcessHandle> children = process.descendants().toList();

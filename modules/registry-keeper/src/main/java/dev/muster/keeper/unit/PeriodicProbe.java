@@ -3,9 +3,11 @@ package dev.muster.keeper.unit;
 
 import dev.muster.config.check.FailureThreshold;
 import dev.muster.config.check.ProbeHistory;
+import dev.muster.host.probe.ProbeOutcome;
 import dev.muster.keeper.manifest.Manifest.Probe;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -59,7 +61,7 @@ final class PeriodicProbe {
      * @param request starts the probe
      * @param onResult receives the result
      */
-    void probeIfDue(Instant now, Supplier<CompletableFuture<Boolean>> request, Consumer<Result> onResult) {
+    void probeIfDue(Instant now, Supplier<CompletableFuture<ProbeOutcome>> request, Consumer<Result> onResult) {
         if (pending || now.isBefore(next)) {
             return;
         }
@@ -68,12 +70,13 @@ final class PeriodicProbe {
         int requestRound = round;
         var unused = request.get()
                 .thenAcceptAsync(
-                        success -> {
+                        outcome -> {
                             if (requestRound == round) {
                                 pending = false;
+                                boolean success = outcome.equals(ProbeOutcome.PASSED);
                                 starting &= !success;
                                 history = history.with(!success);
-                                onResult.accept(new Result(success, threshold.isReachedBy(history)));
+                                onResult.accept(new Result(outcome, threshold.isReachedBy(history)));
                             }
                         },
                         loop)
@@ -94,8 +97,22 @@ final class PeriodicProbe {
     /**
      * The result of a probe.
      *
-     * @param success the result of this run
+     * @param outcome the result of this run
      * @param thresholdReached whether enough of the recent runs have failed for the unit to count as failed
      */
-    record Result(boolean success, boolean thresholdReached) {}
+    record Result(ProbeOutcome outcome, boolean thresholdReached) {
+        boolean success() {
+            return outcome.equals(ProbeOutcome.PASSED);
+        }
+
+        /** Why this run has failed, without words of the target; empty if it has passed. {@code key} is that of the manifest. */
+        Optional<String> problem(String key) {
+            if (outcome instanceof ProbeOutcome.Failed failed) {
+                return Optional.of("the probe " + key + " fails: " + failed.problem());
+            }
+            return outcome instanceof ProbeOutcome.Unknown unknown
+                    ? Optional.of("the probe " + key + " cannot run: " + unknown.reason())
+                    : Optional.empty();
+        }
+    }
 }

@@ -140,9 +140,17 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
     }
 
     @Override
-    public void hung(String reason) {
+    public void failed(String problem) {
+        if (process.isActive()) {
+            process.probeFailed(secrets.hideIn(problem));
+        }
+    }
+
+    @Override
+    public void hung(String reason, Optional<String> problem) {
         if (process.isServing()) {
             report(MemoryWatch::examineHang);
+            process.probeFailed(problem.map(secrets::hideIn).orElse(""));
             machine.hung(process, reason, now());
             afterProbe.run();
         }

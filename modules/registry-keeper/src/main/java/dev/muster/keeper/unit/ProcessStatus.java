@@ -35,12 +35,14 @@ final class ProcessStatus {
                         && machine.deployments().running().isEmpty());
         status.addProperty("preparing", machine.conditions().preparation().isPresent());
         status.addProperty("unwatched", runs ? serving.jvm().limitation() : "");
+        status.addProperty("probe", serving.probeProblem().orElse(""));
         status.add("sizes", sizes(serving, machine.grownSizes(), hostBytes));
         machine.processes().stream().skip(1).forEach(other -> {
             JsonObject second = new JsonObject();
             second.addProperty("role", other.start() > serving.start() ? "successor" : "predecessor");
             second.addProperty("pid", other.id().map(ProcessId::pid).orElse(0L));
             second.addProperty("phase", other.phase().name().toLowerCase(Locale.ROOT));
+            second.addProperty("probe", other.probeProblem().orElse(""));
             status.add("second", second);
         });
     }

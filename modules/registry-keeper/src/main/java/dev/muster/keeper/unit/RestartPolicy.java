@@ -31,8 +31,6 @@ final class RestartPolicy {
     /** The minimum retry interval of a unit that was given up. A longer maximum backoff takes precedence. */
     private static final Duration MIN_GAVE_UP_RETRY = Duration.ofSeconds(30);
 
-    private static final Duration LONG_UNREADY = Duration.ofSeconds(30);
-
     private final Supplier<Manifest> manifest;
     private final RandomGenerator random;
     private final Consumer<Action> actions;
@@ -44,9 +42,6 @@ final class RestartPolicy {
 
     /** The start whose BEFORE incident has no outcome yet; 0 if there is none. */
     private long announced;
-
-    /** The beginning of the last unready time that was reported. */
-    private Instant reportedUnready = Instant.MIN;
 
     RestartPolicy(
             Supplier<Manifest> manifest, UnitRecord stored, HostFacts host, Consumer<Action> actions, Instant now) {
@@ -119,28 +114,6 @@ final class RestartPolicy {
                     manifest.get().kind().beforeRestart(), announced, "its restart budget was used up; trying again");
             recordOutcome("OK: pid " + process.pid() + ", has run for " + format(window));
             reset(now);
-        }
-    }
-
-    /** Whether a process has got no calls for a long time, and no liveness probe will end it. */
-    static boolean isStuck(UnitProcess process, Instant now) {
-        return process.phase() == Phase.UNREADY
-                && process.manifest().alive().isEmpty()
-                && !now.isBefore(process.since().plus(LONG_UNREADY));
-    }
-
-    static String describeStuck(UnitProcess process) {
-        return "process " + process.pid() + " has not been ready for " + format(LONG_UNREADY);
-    }
-
-    void reportStuck(UnitProcess process) {
-        if (!process.since().equals(reportedUnready)) {
-            reportedUnready = process.since();
-            recordIncident(
-                    IncidentType.PROCESS_UNREADY,
-                    process.start(),
-                    describeStuck(process)
-                            + "; only a manifest with the probe alive restarts it; to do that now, use 'muster keeper restart'");
         }
     }
 

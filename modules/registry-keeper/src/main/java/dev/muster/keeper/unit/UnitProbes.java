@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit;
 
+import dev.muster.config.check.CheckProblem;
+import dev.muster.host.probe.ProbeOutcome;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Manifest.Probe;
 import dev.muster.keeper.manifest.Manifest.Target;
@@ -21,6 +23,8 @@ final class UnitProbes {
     private static final Probe NOT_STOPPED =
             new Probe(new Target.Exec(List.of()), Duration.ofMillis(500), Duration.ofSeconds(1), 2, 3);
 
+    private static final ProbeOutcome SUSPENDED = new ProbeOutcome.Failed(new CheckProblem("the process is suspended"));
+
     private final Manifest manifest;
     private final KeeperContext context;
     private final Consumer<ProcessBuilder> setup;
@@ -38,8 +42,11 @@ final class UnitProbes {
         /** Whether the process accepts requests, after applying the failure threshold. */
         void ready(boolean ready);
 
-        /** The process has failed its liveness probes. */
-        void hung(String reason);
+        /** One run of the probe that decides about readiness has failed. */
+        void failed(String problem);
+
+        /** The process has failed its liveness probes; {@code problem} is that of the last run. */
+        void hung(String reason, Optional<String> problem);
 
         /** Whether the keeper itself keeps the process from answering, so that a failed probe shows no hang. */
         boolean isPausedByKeeper();
@@ -65,17 +72,19 @@ final class UnitProbes {
                     if (result.success()) {
                         listener.ready(true);
                     }
+                    result.problem(manifest.ready().isPresent() ? "ready" : "alive")
+                            .ifPresent(listener::failed);
                 });
             case READY, UNREADY -> {
                 if (manifest.ready().isPresent()) {
                     ready.probeIfDue(
                             now,
                             () -> run(manifest.ready(), process, ports),
-                            result -> listener.ready(!result.thresholdReached()));
+                            result -> reportReadiness(result, listener));
                 }
                 alive.probeIfDue(now, () -> isAlive(process, ports, listener), result -> {
                     if (result.thresholdReached()) {
-                        listener.hung(describeHang(process));
+                        reportHang(process, result, listener);
                     }
                 });
             }
@@ -83,9 +92,17 @@ final class UnitProbes {
         }
     }
 
-    private CompletableFuture<Boolean> isAlive(ProcessId process, Map<String, Integer> ports, Listener listener) {
+    /** A failure below the threshold changes nothing: the previous keeper may have seen the earlier ones. */
+    private static void reportReadiness(PeriodicProbe.Result result, Listener listener) {
+        result.problem("ready").ifPresent(listener::failed);
+        if (result.success() || result.thresholdReached()) {
+            listener.ready(!result.thresholdReached());
+        }
+    }
+
+    private CompletableFuture<ProbeOutcome> isAlive(ProcessId process, Map<String, Integer> ports, Listener listener) {
         return run(manifest.alive(), process, ports)
-                .thenApplyAsync(success -> success || listener.isPausedByKeeper(), context.loop());
+                .thenApplyAsync(outcome -> listener.isPausedByKeeper() ? ProbeOutcome.PASSED : outcome, context.loop());
     }
 
     /** Repeats the probe of the start until it passes, however long its interval is. */
@@ -97,18 +114,22 @@ final class UnitProbes {
         });
     }
 
-    private CompletableFuture<Boolean> run(Optional<Probe> probe, ProcessId process, Map<String, Integer> ports) {
-        return context.processes().isStopped(process) ? CompletableFuture.completedFuture(false) : run(probe, ports);
-    }
-
-    private CompletableFuture<Boolean> run(Optional<Probe> probe, Map<String, Integer> ports) {
-        return probe.map(definition -> context.prober().probe(definition.target(), ports, definition.timeout(), setup))
-                .orElse(CompletableFuture.completedFuture(true));
-    }
-
-    private String describeHang(ProcessId process) {
+    private CompletableFuture<ProbeOutcome> run(Optional<Probe> probe, ProcessId process, Map<String, Integer> ports) {
         return context.processes().isStopped(process)
-                ? "process " + process.pid() + " is suspended"
-                : "process " + process.pid() + " does not answer";
+                ? CompletableFuture.completedFuture(SUSPENDED)
+                : run(probe, ports);
+    }
+
+    private CompletableFuture<ProbeOutcome> run(Optional<Probe> probe, Map<String, Integer> ports) {
+        return probe.map(definition -> context.prober().probe(definition.target(), ports, definition.timeout(), setup))
+                .orElse(CompletableFuture.completedFuture(ProbeOutcome.PASSED));
+    }
+
+    private void reportHang(ProcessId process, PeriodicProbe.Result result, Listener listener) {
+        if (context.processes().isStopped(process)) {
+            listener.hung("process " + process.pid() + " is suspended", Optional.empty());
+        } else {
+            listener.hung("process " + process.pid() + " does not answer", result.problem("alive"));
+        }
     }
 }

@@ -52,6 +52,7 @@ final class UnitProcess {
     private @Nullable LogPosition logStart;
     private JvmFacts jvm = JvmFacts.NONE;
     private @Nullable String failure;
+    private String probeProblem = "";
     private Instant keptUntil = Instant.MIN;
     private Instant sparedUntil = Instant.MIN;
     private @Nullable Instant firstAnswer;
@@ -172,6 +173,17 @@ final class UnitProcess {
         return Optional.ofNullable(failure);
     }
 
+    /** Why the last failed probe has failed, while the process starts, is not ready or hangs. */
+    Optional<String> probeProblem() {
+        boolean matters = phase == Phase.STARTING || phase == Phase.UNREADY || phase == Phase.HUNG;
+        return Optional.of(probeProblem).filter(problem -> matters && !problem.isEmpty());
+    }
+
+    /** The {@link #probeProblem} as the end of a text. */
+    String probeNote() {
+        return probeProblem().map(problem -> "; " + problem).orElse("");
+    }
+
     boolean wasReady() {
         return wasReady;
     }
@@ -282,6 +294,10 @@ final class UnitProcess {
 
     void registered(String newClaim) {
         claim = newClaim;
+    }
+
+    void probeFailed(String problem) {
+        probeProblem = problem;
     }
 
     void idle() {

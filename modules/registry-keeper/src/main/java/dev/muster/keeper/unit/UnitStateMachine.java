@@ -30,6 +30,7 @@ final class UnitStateMachine {
 
     private final String boot;
     private final List<Action> actions = new ArrayList<>();
+    private final UnreadyReports unready = new UnreadyReports(actions::add);
     private final RestartPolicy restarts;
     private final RefusedErrors refusals;
     private final MemoryHealing memory;
@@ -199,7 +200,7 @@ final class UnitStateMachine {
         UnitProcess current = processes.current();
         memory.tick(now);
         restarts.tick(current, now);
-        if (!paused && RestartPolicy.isStuck(current, now)) {
+        if (!paused && UnreadyReports.isStuck(current, now)) {
             stuck(current, now);
         }
         deployments.tick(now);
@@ -209,6 +210,9 @@ final class UnitStateMachine {
                 && current.phase() == Phase.STARTING
                 && current.error().endsTheStart(now)) {
             failed(current, "a memory error during the start", now);
+        }
+        if (!paused && !restarts.hasGivenUp() && !processes.isHealing(current)) {
+            unready.explain(current, now);
         }
         if (!paused && shouldRun()) {
             refusals.diagnose(now);
@@ -228,8 +232,8 @@ final class UnitStateMachine {
                 .filter(error -> process.manifest().memory().restarts() > 0)
                 .ifPresentOrElse(
                         error -> hung(
-                                process, RestartPolicy.describeStuck(process) + ", after " + error.describe(), now),
-                        () -> restarts.reportStuck(process));
+                                process, UnreadyReports.describeStuck(process) + ", after " + error.describe(), now),
+                        () -> unready.reportStuck(process));
     }
 
     private void startIfDue(boolean isDue, Instant now) {
@@ -319,7 +323,7 @@ final class UnitStateMachine {
             readinessProbed(process, false, now);
         } else if (process.isServing() && !process.isSpared(now)) {
             hang(process, "hung: " + reason, now);
-            restarts.hung(reason, processes.startAfter(process));
+            restarts.hung(reason + process.probeNote(), processes.startAfter(process));
         }
     }
 
@@ -384,7 +388,7 @@ final class UnitStateMachine {
     }
 
     private void failed(UnitProcess process, String reason, Instant now) {
-        processes.failed(process, reason + process.error().note(), now);
+        processes.failed(process, reason + process.error().note() + process.probeNote(), now);
         if (process == processes.current() && processes.replacement().isEmpty() && !deployments.isTrying(process)) {
             process.error().reconsider(now);
             heal(process, now);

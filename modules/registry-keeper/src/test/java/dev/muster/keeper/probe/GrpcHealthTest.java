@@ -3,6 +3,7 @@ package dev.muster.keeper.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.host.probe.ProbeOutcome;
 import dev.muster.keeper.manifest.Manifest.Target;
 import io.grpc.Server;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -81,7 +82,7 @@ final class GrpcHealthTest {
                 assertThat(prober.probe(new Target.Grpc(host, "" + there.getPort(), ""), Map.of(), LONG)
                                 .join())
                         .as(host)
-                        .isTrue();
+                        .isEqualTo(ProbeOutcome.PASSED);
             }
         } finally {
             there.shutdownNow();
@@ -100,12 +101,12 @@ final class GrpcHealthTest {
         try (ServerSocket silent = new ServerSocket(0)) {
             Target target = new Target.Grpc("127.0.0.1", "" + silent.getLocalPort(), "");
             assertThat(prober.probe(target, Map.of(), Duration.ofMillis(200)).join())
-                    .isFalse();
+                    .isInstanceOf(ProbeOutcome.Failed.class);
         }
     }
 
     private boolean ask(String service, Duration timeout) {
         Target target = new Target.Grpc("127.0.0.1", "${port.grpc}", service);
-        return prober.probe(target, Map.of("grpc", port), timeout).join();
+        return prober.probe(target, Map.of("grpc", port), timeout).join().equals(ProbeOutcome.PASSED);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import dev.muster.host.probe.ProbeOutcome;
 import dev.muster.keeper.manifest.Manifest.Target;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -52,7 +53,7 @@ final class HttpsProbeTest {
         try (Prober prober = new Prober()) {
             Target target = new Target.Http(
                     "https://" + host + ":" + server.getAddress().getPort());
-            return prober.probe(target, Map.of(), Duration.ofSeconds(20)).join();
+            return prober.probe(target, Map.of(), Duration.ofSeconds(20)).join().equals(ProbeOutcome.PASSED);
         }
     }
 

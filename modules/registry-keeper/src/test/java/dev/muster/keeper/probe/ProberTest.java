@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.config.check.CheckProblem;
+import dev.muster.host.probe.ProbeOutcome;
 import dev.muster.keeper.manifest.Manifest.Target;
 import dev.muster.support.FreePorts;
 import java.io.BufferedReader;
@@ -81,7 +83,7 @@ final class ProberTest {
     void theStatusOfAnHttpResponseDecides(boolean passes, String response) throws IOException {
         try (ServerSocket server = listen()) {
             int port = server.getLocalPort();
-            CompletableFuture<Boolean> result = prober.probe(
+            CompletableFuture<ProbeOutcome> result = prober.probe(
                     new Target.Http("http://localhost:${port.http}/health?a=b#c"), Map.of("http", port), LONG);
             try (Socket connection = server.accept()) {
                 assertThat(request(connection))
@@ -89,18 +91,19 @@ final class ProberTest {
                         .contains("Host: localhost:" + port);
                 send(connection, response.replace("~", "\r\n"));
             }
-            assertThat(result.join()).isEqualTo(passes);
+            assertThat(result.join() instanceof ProbeOutcome.Passed).isEqualTo(passes);
         }
     }
 
     @Test
     void aHeaderWithoutEndFailsAtTheTimeoutAndLosesItsConnection() throws IOException {
         try (ServerSocket server = listen()) {
-            CompletableFuture<Boolean> result = prober.probe(target("http", server), Map.of(), Duration.ofSeconds(2));
+            CompletableFuture<ProbeOutcome> result =
+                    prober.probe(target("http", server), Map.of(), Duration.ofSeconds(2));
             try (Socket connection = server.accept()) {
                 trickleUntilClosed(connection, "HTTP/1.1 200 OK\r\nX: ");
             }
-            assertThat(result.join()).isFalse();
+            assertThat(result.join()).isEqualTo(failed("timeout"));
         }
     }
 
@@ -109,7 +112,7 @@ final class ProberTest {
     @CsvSource({"http, 485454502f312e3120", "https, 1603033000", "grpc, 003000040000000000"})
     void aProbeThatHasEndedClosesItsConnection(String kind, String start) throws IOException {
         try (ServerSocket server = listen()) {
-            CompletableFuture<Boolean> result = prober.probe(target(kind, server), Map.of(), Duration.ofHours(1));
+            CompletableFuture<ProbeOutcome> result = prober.probe(target(kind, server), Map.of(), Duration.ofHours(1));
             try (Socket connection = server.accept()) {
                 assertThat(connection.getInputStream().read()).isNotNegative();
                 result.cancel(false);
@@ -121,7 +124,7 @@ final class ProberTest {
     @Test
     void aCommandThatHasEndedLeavesNoChildren(@TempDir Path folder) throws IOException {
         Path pid = Files.createFile(folder.resolve("pid"));
-        CompletableFuture<Boolean> result = prober.probe(
+        CompletableFuture<ProbeOutcome> result = prober.probe(
                 new Target.Exec(List.of("sh", "-c", "sleep 60 & echo $! > \"$0\"; wait", pid.toString())),
                 Map.of(),
                 Duration.ofHours(1));
@@ -141,17 +144,41 @@ final class ProberTest {
         try (Prober single = new Prober(1);
                 ServerSocket silent = listen();
                 ServerSocket healthy = listen()) {
-            CompletableFuture<Boolean> first = single.probe(target("http", silent), Map.of(), Duration.ofHours(1));
-            CompletableFuture<Boolean> brief = single.probe(target("http", silent), Map.of(), Duration.ofMillis(1));
-            CompletableFuture<Boolean> last =
+            CompletableFuture<ProbeOutcome> first = single.probe(target("http", silent), Map.of(), Duration.ofHours(1));
+            CompletableFuture<ProbeOutcome> brief =
+                    single.probe(target("http", silent), Map.of(), Duration.ofMillis(1));
+            CompletableFuture<ProbeOutcome> last =
                     single.probe(new Target.Tcp("127.0.0.1", "${port.a}"), Map.of("a", healthy.getLocalPort()), LONG);
             await().during(Duration.ofMillis(200)).until(() -> !brief.isDone() && !last.isDone());
 
             first.cancel(false);
 
-            assertThat(brief).succeedsWithin(LONG).isEqualTo(false);
-            assertThat(last).succeedsWithin(LONG).isEqualTo(true);
+            assertThat(brief).succeedsWithin(LONG).isEqualTo(failed("timeout"));
+            assertThat(last).succeedsWithin(LONG).isEqualTo(ProbeOutcome.PASSED);
         }
+    }
+
+    @Test
+    void aFailureHasItsReason() {
+        String port = Integer.toString(FreePorts.next());
+
+        assertThat(outcome(new Target.Tcp("127.0.0.1", port))).isEqualTo(failed("refused"));
+        assertThat(outcome(new Target.Tcp("*", port))).isEqualTo(failed("refused"));
+        assertThat(outcome(new Target.Grpc("127.0.0.1", port, ""))).isEqualTo(failed("refused"));
+        assertThat(outcome(new Target.Exec(List.of("sh", "-c", "exit 7")))).isEqualTo(failed("exit 7"));
+        assertThat(outcome(new Target.Exec(List.of("/missing/check", "secret"))))
+                .isInstanceOf(ProbeOutcome.Unknown.class)
+                .asString()
+                .contains("/missing/check")
+                .doesNotContain("secret");
+    }
+
+    private ProbeOutcome outcome(Target target) {
+        return prober.probe(target, Map.of(), LONG).join();
+    }
+
+    private static ProbeOutcome failed(String problem) {
+        return new ProbeOutcome.Failed(new CheckProblem(problem));
     }
 
     private static ServerSocket listen() throws IOException {
@@ -190,6 +217,7 @@ final class ProberTest {
 
     private boolean connects(int port) {
         return prober.probe(new Target.Tcp("*", "${port.client}"), Map.of("client", port), LONG)
-                .join();
+                .join()
+                .equals(ProbeOutcome.PASSED);
     }
 }

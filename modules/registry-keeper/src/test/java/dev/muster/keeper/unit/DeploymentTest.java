@@ -248,12 +248,14 @@ final class DeploymentTest {
     }
 
     @Test
-    void processThatStaysUnreadyIsReportedOnce() {
+    void deploymentThatNeverGetsReadyNamesItsProbe() {
         start();
-        host.programs.get(1L).age = -1_000;
-        host.machine.readinessProbed(host.machine.serving(), false, host.now);
-        host.run(100);
-        assertThat(host.journal).extracting(Incident::type).containsExactly("PROCESS_UNREADY");
+        deploy("stalls");
+        host.run(2);
+        host.machine.processes().get(1).probeFailed("the probe ready fails: HTTP 404");
+        host.run(30);
+
+        assertThat(host.journal.get(1).text()).contains("not ready within", "the probe ready fails: HTTP 404");
     }
 
     private void start(String... further) {

@@ -4,6 +4,8 @@ package dev.muster.keeper.unit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.client.InstanceStatus;
+import dev.muster.config.check.CheckProblem;
+import dev.muster.host.probe.ProbeOutcome;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -11,9 +13,10 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class ExternalStateTest {
-    private static final PeriodicProbe.Result PASSED = new PeriodicProbe.Result(true, false);
-    private static final PeriodicProbe.Result FAILED_ONCE = new PeriodicProbe.Result(false, false);
-    private static final PeriodicProbe.Result FAILED = new PeriodicProbe.Result(false, true);
+    private static final ProbeOutcome REFUSED = new ProbeOutcome.Failed(CheckProblem.REFUSED);
+    private static final PeriodicProbe.Result PASSED = new PeriodicProbe.Result(ProbeOutcome.PASSED, false);
+    private static final PeriodicProbe.Result FAILED_ONCE = new PeriodicProbe.Result(REFUSED, false);
+    private static final PeriodicProbe.Result FAILED = new PeriodicProbe.Result(REFUSED, true);
 
     private Instant now = Instant.EPOCH;
     private ExternalState state = resume(Phase.DOWN);
@@ -37,7 +40,8 @@ final class ExternalStateTest {
         assertThat(after(1, FAILED_ONCE)).contains(InstanceStatus.UP);
         assertThat(after(1, FAILED)).contains(InstanceStatus.DOWN);
         assertThat(after(1, FAILED_ONCE)).contains(InstanceStatus.DOWN);
-        assertThat(after(1, new PeriodicProbe.Result(true, true))).contains(InstanceStatus.DOWN);
+        assertThat(after(1, new PeriodicProbe.Result(ProbeOutcome.PASSED, true)))
+                .contains(InstanceStatus.DOWN);
     }
 
     @Test

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.muster.keeper.incident.Incident;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+final class UnreadyReportsTest {
+    private static final String PROBLEM = "the probe ready fails: HTTP 503";
+
+    private final SimulatedHost host = new SimulatedHost(1, "argv: [/opt/start]", SimulatedHost.OVERLAP);
+
+    @BeforeEach
+    void start() {
+        host.run(5);
+    }
+
+    @Test
+    void processThatStaysUnreadyIsReportedSoonAndOnceMoreWithAdvice() {
+        failFor(2);
+        assertThat(host.journal).extracting(Incident::text).containsExactly("process 1 is not ready; " + PROBLEM);
+
+        host.run(200);
+        assertThat(host.journal).extracting(Incident::type).containsExactly("PROCESS_UNREADY", "PROCESS_UNREADY");
+        assertThat(host.journal.get(1).text()).contains("for 30 s", PROBLEM, "muster keeper restart");
+    }
+
+    @Test
+    void briefFailureIsNoIncident() {
+        failFor(1);
+        recoverFor(10);
+
+        assertThat(host.journal).isEmpty();
+        assertThat(host.machine.serving().probeProblem()).isEmpty();
+    }
+
+    @Test
+    void flappingProcessIsReportedOnceAMinute() {
+        for (int round = 0; round < 18; round++) {
+            failFor(5);
+            recoverFor(5);
+        }
+
+        assertThat(host.journal).hasSize(3);
+    }
+
+    private void failFor(int seconds) {
+        host.programs.get(1L).age = -1_000;
+        host.machine.serving().probeFailed(PROBLEM);
+        host.machine.readinessProbed(host.machine.serving(), false, host.now);
+        host.run(seconds);
+    }
+
+    private void recoverFor(int seconds) {
+        host.programs.get(1L).age = 10;
+        host.run(seconds);
+    }
+}
