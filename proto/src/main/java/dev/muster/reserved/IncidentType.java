@@ -31,6 +31,8 @@ public enum IncidentType {
     MEMORY_ERROR_WITH_RESTART_AFTER,
     /** A JVM ran out of memory and is not replaced. The text contains the reason. */
     MEMORY_ERROR_WITHOUT_RESTART,
+    /** The bundle of such a JVM is saved. The text names the largest classes. */
+    MEMORY_DIAGNOSED,
     /** A proxy's check rejected new routes. The previous routes stay in effect. */
     ROUTES_KEPT_BACK,
     /** A unit is not registered, because another host has registered its id or the registry rejected it. */

@@ -153,7 +153,7 @@ final class MemoryRecoveryTest {
 
     @Tag("long")
     @Test
-    void jvmThatIsNotReplacedLeavesAHeapDumpBeforeItIsKilledAsHung() throws Exception {
+    void jvmThatIsNotReplacedLeavesAHeapDumpAlsoUnderTheNextKeeper() throws Exception {
         Path door = Files.createFile(host.manifests().resolve("door"));
         unit("auto", 0, "0s\nalive: {exec: [/bin/ls, '" + door + "'], every: 50ms, failures: 1}");
         host.start();
@@ -161,12 +161,18 @@ final class MemoryRecoveryTest {
         var unused = get("/oom?caught=true");
         awaitIncident("MEMORY_ERROR_WITHOUT_RESTART");
 
+        host.stop();
         Files.delete(door);
+        host.start();
         await().atMost(TestHost.TIMEOUT).until(() -> !TestHost.isAlive(old));
 
         String id = host.incidents("orders").get(0).split(" ", -1)[1];
         JsonObject answer = host.command("{'do': 'incident', 'id': '" + id + "'}");
         assertThat(Path.of(answer.get("bundle").getAsString(), "heap.hprof.gz")).isNotEmptyFile();
+        assertThat(host.incidents("orders"))
+                .anySatisfy(line ->
+                        assertThat(line).startsWith("MEMORY_DIAGNOSED " + id).contains("byte[]"))
+                .anySatisfy(line -> assertThat(line).startsWith("PROCESS_HUNG").endsWith(id));
     }
 
     @Tag("long")

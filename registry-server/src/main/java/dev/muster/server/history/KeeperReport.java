@@ -80,6 +80,7 @@ public record KeeperReport(ExplanationReason reason, String text) {
                     MEMORY_ERROR_WITH_RESTART_BEFORE,
                     MEMORY_ERROR_WITH_RESTART_AFTER,
                     MEMORY_ERROR_WITHOUT_RESTART,
+                    MEMORY_DIAGNOSED,
                     ROUTES_KEPT_BACK -> Effect.KEEPS_REPORT;
         };
     }

@@ -24,6 +24,7 @@ public record MemoryError(
         Optional<ErrorSite> site,
         String evidence) {
     private static final int MAX_CHARS = 200;
+    private static final String UNKNOWN = "unknown";
 
     /** Shortens the evidence. */
     public MemoryError {
@@ -66,7 +67,7 @@ public record MemoryError(
 
     /** Those {@link #facts} that say where and when the error was thrown. */
     public Map<String, String> occurrence() {
-        String noSite = early ? "none" : "unknown";
+        String noSite = early ? "none" : UNKNOWN;
         return Map.of(
                 "site",
                 site.map(ErrorSite::toString).orElse(noSite),
@@ -74,6 +75,11 @@ public record MemoryError(
                 site.map(at -> at.source().name()).orElse(noSite),
                 "thrown_at",
                 early ? "none" : thrownAt.toString());
+    }
+
+    /** Whether the {@link #facts} of a thrown error name its place. */
+    public static boolean hasSite(Map<String, String> facts) {
+        return !UNKNOWN.equals(facts.get("site"));
     }
 
     private static String shorten(String text) {

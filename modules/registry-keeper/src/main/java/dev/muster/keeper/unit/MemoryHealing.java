@@ -68,7 +68,7 @@ final class MemoryHealing {
         Map<MemoryOption, Integer> counts = new EnumMap<>(MemoryOption.class);
         budgets.forEach((option, budget) -> counts.put(option, budget.used()));
         int most = counts.isEmpty() ? 0 : Collections.max(counts.values());
-        return new MemoryRecord(grown.sizes(), most, reported, grown.bases(), counts);
+        return new MemoryRecord(grown.sizes(), most, reported, grown.bases(), counts, refusals.toRecord());
     }
 
     GrownSizes grown() {

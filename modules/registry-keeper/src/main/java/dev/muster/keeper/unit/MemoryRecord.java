@@ -15,12 +15,14 @@ import org.jspecify.annotations.Nullable;
  * @param reported the handled errors of the serving process, for and from releases up to 0.5.0
  * @param bases what the operator had configured when each size first grew; null up to 0.5.0
  * @param replacements the replacements for each size since its last quiet period; null up to 0.5.0
+ * @param refused the recent error that has led to no replacement, if there is one
  */
 record MemoryRecord(
         Map<MemoryOption, Long> sizes,
         int restarts,
         @SerializedName("told") ErrorCounts reported,
         @Nullable Map<MemoryOption, GrownSizes.Base> bases,
-        @Nullable Map<MemoryOption, Integer> replacements) {
-    static final MemoryRecord NONE = new MemoryRecord(Map.of(), 0, ErrorCounts.NONE, Map.of(), Map.of());
+        @Nullable Map<MemoryOption, Integer> replacements,
+        RefusedErrors.@Nullable Stored refused) {
+    static final MemoryRecord NONE = new MemoryRecord(Map.of(), 0, ErrorCounts.NONE, Map.of(), Map.of(), null);
 }

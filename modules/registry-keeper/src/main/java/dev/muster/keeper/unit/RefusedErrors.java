@@ -20,21 +20,39 @@ import org.jspecify.annotations.Nullable;
  * dump pauses the JVM, so the bundle waits until the JVM gets no calls. No I/O; not thread-safe.
  */
 final class RefusedErrors {
+    /**
+     * The suspect in the unit's file.
+     *
+     * @param start identifies its process
+     * @param facts for the description of the bundle
+     * @param hasBundle whether the bundle is complete
+     */
+    record Stored(
+            long start,
+            MemoryErrorKind kind,
+            MemoryGrowth.Reason reason,
+            String name,
+            Map<String, String> facts,
+            boolean hasBundle) {}
+
     private static final class Report {
         final long start;
+        final MemoryErrorKind kind;
         final MemoryGrowth.Reason reason;
         final String name;
+        boolean isDiagnosing;
         boolean hasBundle;
 
-        Report(long start, MemoryGrowth.Reason reason, String name) {
+        Report(long start, MemoryErrorKind kind, MemoryGrowth.Reason reason, String name) {
             this.start = start;
+            this.kind = kind;
             this.reason = reason;
             this.name = name;
         }
     }
 
     /** The last process that has run out of memory. A failure up to the given time is a consequence. */
-    private record Suspect(UnitProcess process, MemoryError error, Report report, Instant until) {}
+    private record Suspect(UnitProcess process, Map<String, String> facts, Report report, Instant until) {}
 
     private final BooleanSupplier hasGivenUp;
     private final Consumer<Action> actions;
@@ -46,6 +64,33 @@ final class RefusedErrors {
         this.actions = actions;
     }
 
+    /** Continues from the unit's file. The process may have failed while no keeper ran, so the time for a failure begins again. */
+    void resume(Stored stored, UnitProcess current, Instant now) {
+        if (stored.start() == current.start()) {
+            Report report = new Report(stored.start(), stored.kind(), stored.reason(), stored.name());
+            report.hasBundle = stored.hasBundle();
+            reports.put(report.kind, report);
+            suspect = new Suspect(current, stored.facts(), report, now.plus(PendingError.AFTERMATH));
+        }
+    }
+
+    @Nullable
+    Stored toRecord() {
+        if (suspect == null) {
+            return null;
+        }
+        Report report = suspect.report();
+        return new Stored(
+                suspect.process().start(), report.kind, report.reason, report.name, suspect.facts(), report.hasBundle);
+    }
+
+    /** Forgets an error that no failure has followed in time. */
+    void tick(Instant now) {
+        if (suspect != null && now.isAfter(suspect.until()) && suspect.process().phase() != Phase.UNREADY) {
+            suspect = null;
+        }
+    }
+
     /** Notes an error. {@code names} supplies the name if it needs a new incident. */
     void add(
             UnitProcess process, MemoryError error, MemoryGrowth.Refused refusal, Supplier<String> names, Instant now) {
@@ -53,7 +98,7 @@ final class RefusedErrors {
         if (report == null
                 || report.reason != refusal.reason()
                 || (report.start != process.start() && !hasGivenUp.getAsBoolean())) {
-            report = new Report(process.start(), refusal.reason(), names.get());
+            report = new Report(process.start(), error.kind(), refusal.reason(), names.get());
             reports.put(error.kind(), report);
             actions.accept(new Action.RecordIncident(
                     IncidentType.MEMORY_ERROR_WITHOUT_RESTART,
@@ -67,13 +112,12 @@ final class RefusedErrors {
     }
 
     /** A JVM with a full heap repeats its error, but can seldom print the place again. */
-    private MemoryError mostTelling(UnitProcess process, MemoryError next) {
-        return Optional.ofNullable(suspect)
-                .filter(last -> last.process() == process)
-                .map(Suspect::error)
-                .filter(first -> first.kind() == next.kind()
-                        && (first.site().isPresent() || next.site().isEmpty()))
-                .orElse(next);
+    private Map<String, String> mostTelling(UnitProcess process, MemoryError next) {
+        return suspicionOf(process)
+                .filter(last -> last.report().kind == next.kind())
+                .map(Suspect::facts)
+                .filter(first -> MemoryError.hasSite(first) || next.site().isEmpty())
+                .orElseGet(next::facts);
     }
 
     /** An error of this kind has led to a replacement, which writes its own bundle. */
@@ -87,33 +131,46 @@ final class RefusedErrors {
         reports.clear();
     }
 
-    /** The error with which the present phase of a process has begun, or that has followed. */
-    Optional<MemoryError> causeOfPhase(UnitProcess process) {
-        return Optional.ofNullable(suspect)
-                .filter(last -> last.process() == process && !process.since().isAfter(last.until()))
-                .map(Suspect::error);
+    /** The name of the incident whose error would explain a failure of this process now. */
+    Optional<String> incidentOf(UnitProcess process) {
+        return suspicionOf(process).map(last -> last.report().name);
+    }
+
+    private Optional<Suspect> suspicionOf(UnitProcess process) {
+        return Optional.ofNullable(suspect).filter(last -> last.process() == process);
     }
 
     /** Orders the bundle if it is due. Has to precede the step that kills a hung process. */
     void diagnose(Instant now) {
         Suspect last = suspect;
-        if (last == null || last.report().hasBundle || now.isAfter(last.until()) || !hasFailed(last.process())) {
+        if (last == null || last.report().hasBundle || last.report().isDiagnosing || !hasFailed(last.process())) {
             return;
         }
         UnitProcess process = last.process();
-        last.report().hasBundle = true;
+        last.report().isDiagnosing = true;
         process.spareUntil(now.plus(Replacement.HUNG_ALONE));
         actions.accept(new Action.Diagnose(
                 process,
                 last.report().name,
-                last.error().facts(),
+                last.facts(),
                 Optional.empty(),
-                summary -> process.spareUntil(Instant.MIN)));
+                summary -> diagnosed(process, last.report(), summary)));
+    }
+
+    private void diagnosed(UnitProcess process, Report report, String summary) {
+        process.spareUntil(Instant.MIN);
+        report.hasBundle = true;
+        if (!summary.isEmpty()) {
+            actions.accept(new Action.RecordIncident(
+                    IncidentType.MEMORY_DIAGNOSED,
+                    report.name,
+                    "bundle " + report.name + " of pid " + process.pid() + "; " + summary));
+        }
     }
 
     private static boolean hasFailed(UnitProcess process) {
         return process.isActive()
                 ? process.phase() != Phase.READY
-                : process.failure().isPresent();
+                : process.phase() == Phase.HUNG || process.failure().isPresent();
     }
 }

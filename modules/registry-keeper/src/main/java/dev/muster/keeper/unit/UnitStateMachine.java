@@ -72,6 +72,8 @@ final class UnitStateMachine {
         if (target.isPresent()) {
             deployments.resume(stored.deployment().orElseThrow(), target.get());
         }
+        Optional.ofNullable(stored.memory().refused())
+                .ifPresent(error -> refusals.resume(error, processes.current(), now));
         conditions = new StartConditions(manifests, processes, restarts, deployments);
         firstOwnStart = processes.nextStart();
         wanted = stored.memo().wanted();
@@ -199,6 +201,7 @@ final class UnitStateMachine {
         boolean paused = now.isBefore(pausedUntil);
         UnitProcess current = processes.current();
         memory.tick(now);
+        refusals.tick(now);
         restarts.tick(current, now);
         if (!paused && UnreadyReports.isStuck(current, now)) {
             stuck(current, now);
@@ -228,12 +231,12 @@ final class UnitStateMachine {
 
     /** A JVM that has run out of memory would have been replaced if it could grow, so it needs no liveness probe. */
     private void stuck(UnitProcess process, Instant now) {
-        refusals.causeOfPhase(process)
-                .filter(error -> process.manifest().memory().restarts() > 0)
-                .ifPresentOrElse(
-                        error -> hung(
-                                process, UnreadyReports.describeStuck(process) + ", after " + error.describe(), now),
-                        () -> unready.reportStuck(process));
+        if (refusals.incidentOf(process).isPresent()
+                && process.manifest().memory().restarts() > 0) {
+            hung(process, UnreadyReports.describeStuck(process), now);
+        } else {
+            unready.reportStuck(process);
+        }
     }
 
     private void startIfDue(boolean isDue, Instant now) {
@@ -323,8 +326,20 @@ final class UnitStateMachine {
             readinessProbed(process, false, now);
         } else if (process.isServing() && !process.isSpared(now)) {
             hang(process, "hung: " + reason, now);
-            restarts.hung(reason + process.probeNote(), processes.startAfter(process));
+            restarts.hung(reason + process.probeNote() + memoryNote(process), processes.startAfter(process));
         }
+    }
+
+    /** Leads from a hang to the memory error that is its probable cause. */
+    private String memoryNote(UnitProcess process) {
+        return processes
+                .replacement()
+                .filter(running -> running.old() == process)
+                .flatMap(Replacement::incident)
+                .map(MemoryIncident::name)
+                .or(() -> refusals.incidentOf(process))
+                .map(name -> "; after the memory incident " + process.manifest().unit() + "." + name)
+                .orElse("");
     }
 
     /** The process {@linkplain UnitProcess#isOverdue is overdue}. */

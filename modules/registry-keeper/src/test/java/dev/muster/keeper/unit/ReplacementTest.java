@@ -309,7 +309,9 @@ final class ReplacementTest {
         }
 
         assertThat(serving().start()).isEqualTo(6);
-        assertThat(host.memoryIncidents()).hasSize(3);
+        assertThat(host.memoryIncidents())
+                .filteredOn(text -> text.startsWith("WITHOUT_RESTART"))
+                .hasSize(3);
         assertThat(host.bundles).hasSize(3);
     }
 
@@ -322,11 +324,64 @@ final class ReplacementTest {
         host.programs.get(1L).age = -1_000;
         host.machine.readinessProbed(serving(), false, host.now);
         host.run(29);
-        assertThat(host.journal).hasSize(1);
+        assertThat(host.journal).extracting(Incident::type).allMatch(type -> type.startsWith("MEMORY_"));
+        int next = host.journal.size();
 
         host.run(10);
-        assertThat(host.journal.get(1).type()).isEqualTo(outcome);
+        assertThat(host.journal.get(next).type()).isEqualTo(outcome);
         assertThat(host.serves()).isEqualTo(outcome.equals("PROCESS_HUNG"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void keeperThatIsKilledAtAnyStepAtTheCapLeavesADumpAndAServingProcess(boolean hangs) {
+        int step = 0;
+        do {
+            start(JAVA, OVERLAP, "memory: {cap: 64MiB}");
+            host.effectsUntilKill = step++;
+            host.error(serving(), HEAP, false);
+            host.run(1);
+            host.programs.get(1L).age = -1_000;
+            host.programs.get(1L).hangs = hangs;
+            host.machine.readinessProbed(serving(), hangs, host.now);
+            host.run(45);
+
+            host.assertSettled();
+            assertThat(host.bundles.values()).singleElement().matches(SimulatedHost.Bundle::hasDump);
+            assertThat(host.memoryIncidents()).hasSize(2).last().asString().endsWith("of pid 1; largest classes");
+        } while (host.effectsUntilKill < 0);
+        assertThat(step).isGreaterThan(10);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10,1", "70,0"})
+    void nextKeeperSuspectsOnlyAnErrorThatWasRecentAtTheEndOfTheLastOne(int secondsAfterError, int bundles) {
+        start(JAVA, OVERLAP, "memory: {cap: 64MiB}");
+        host.error(serving(), HEAP, false);
+        host.run(secondsAfterError);
+        host.now = host.now.plus(Duration.ofMinutes(10));
+        host.startKeeper();
+        host.programs.get(1L).hangs = true;
+        host.run(10);
+
+        assertThat(host.bundles).hasSize(bundles);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"64MiB,0,true", "64MiB,20,true", "64MiB,70,false", "1GiB,0,true", "1GiB,1,true"})
+    void hangNamesARecentMemoryError(String cap, int secondsAfterError, boolean isNamed) {
+        start(JAVA, OVERLAP, "memory: {cap: " + cap + "}");
+        host.error(serving(), HEAP, false);
+        host.run(secondsAfterError);
+        host.machine.hung(serving(), "no answer", host.now);
+        host.act();
+
+        assertThat(host.journal.get(1).text())
+                .isEqualTo("no answer"
+                        + (isNamed
+                                ? "; after the memory incident "
+                                        + host.journal.get(0).id()
+                                : ""));
     }
 
     @Test
