@@ -248,7 +248,7 @@ public final class KeeperCommand {
         JsonObject request = newRequest("incidents", unit);
         request.addProperty("limit", limit);
         JsonObject answer = socket().send(request);
-        context.output().list(IncidentView.COLUMNS, IncidentView.incidents(answer), () -> answer);
+        IncidentView.print(answer, context.output());
         IncidentView.lastMemoryError(answer)
                 .map(id -> lacksBundle(id) ? HeapReport.pending(id) : HeapReport.hint(id))
                 .ifPresent(context.output()::printMessage);
@@ -259,7 +259,7 @@ public final class KeeperCommand {
     int incident(@Parameters(paramLabel = "ID", description = "The id, as 'incidents' shows it.") String id) {
         JsonObject answer = findIncident(id);
         Output output = context.output();
-        output.list(IncidentView.COLUMNS, IncidentView.incidents(answer), () -> answer);
+        IncidentView.print(answer, output);
         String bundle = answer.get("bundle").getAsString();
         output.printMessage(bundle.isEmpty() ? "it has no bundle" : "bundle: " + bundle);
         if (HeapReport.hasDump(bundle)) {

@@ -30,6 +30,11 @@ public final class Output {
         return format == Format.TABLE || format == Format.WIDE;
     }
 
+    /** Returns whether tables have to fit a terminal. No script reads such a table. */
+    boolean isCompact() {
+        return format == Format.TABLE && console.isTerminal();
+    }
+
     /** Writes a one-line message to standard error. */
     public void printMessage(String line) {
         console.printMessage(line);
@@ -81,8 +86,7 @@ public final class Output {
         private boolean headerWritten;
 
         private Feed(Columns<T> shown, Function<? super T, String> rawLine) {
-            this.table = new Table<>(
-                    shown, format == Format.TABLE && console.isTerminal() ? TERMINAL_WIDTH : Table.NO_LIMIT);
+            this.table = new Table<>(shown, isCompact() ? TERMINAL_WIDTH : Table.NO_LIMIT);
             this.rawLine = rawLine;
         }
 

@@ -3,6 +3,7 @@ package dev.muster.cli.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonParser;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
@@ -70,6 +71,25 @@ final class TerminalTableTest {
         feed.add(List.of(List.of("b", "us", "e", "w".repeat(103))));
         assertThat(data.toString().lines().skip(2))
                 .containsExactly("b     us    e     " + "w".repeat(102), " ".repeat(18) + "w");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "TABLE, true, restart",
+        "TABLE, false, START_MICROSERVICES_STOPPED_OUTSIDE_MUSTER_BEFORE",
+        "WIDE, true, START_MICROSERVICES_STOPPED_OUTSIDE_MUSTER_BEFORE",
+        "SIMPLE, true, START_MICROSERVICES_STOPPED_OUTSIDE_MUSTER_BEFORE"
+    })
+    void incidentKeepsItsIdAndHasAShortTypeOnlyOnATerminal(Format format, boolean terminal, String type) {
+        String answer = """
+                {"incidents":[{"id":"orders.2","type":"START_MICROSERVICES_STOPPED_OUTSIDE_MUSTER_BEFORE","text":"%s"},
+                {"id":"orders.3","type":"OF_A_LATER_RELEASE"}]}""".formatted("word ".repeat(40));
+
+        IncidentView.print(JsonParser.parseString(answer).getAsJsonObject(), output(format, terminal));
+
+        assertThat(data.toString())
+                .containsPattern("orders.2\\s+" + type + "\\s+word")
+                .contains("OF_A_LATER_RELEASE");
     }
 
     private void list(Format format, boolean terminal, String... row) {
