@@ -18,6 +18,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /** Prints what holds the memory in a heap dump. Stateless. */
@@ -56,6 +58,12 @@ final class HeapReport {
         return TerminalText.line(incident + " has no heap dump now; " + WHEN);
     }
 
+    /** Takes the place of {@link #hint} for a bundle without a dump. */
+    static String missing(String incident, String bundle) {
+        return TerminalText.line(incident + " has no heap dump; " + bundle + "/bundle.json says why;"
+                + " if the JVM has written its own, use 'muster keeper heap FILE'");
+    }
+
     /** Analyses a dump, or that in the folder of a bundle. */
     static void print(Path path, Output output) {
         if (Files.isDirectory(path) && Files.notExists(path.resolve(DUMP))) {
@@ -64,7 +72,9 @@ final class HeapReport {
                     path + " has no heap dump (expected: " + DUMP + "); in a bundle, bundle.json says why; "
                             + OTHER_DUMPS);
         }
-        Holder heap = analyse(Files.isDirectory(path) ? path.resolve(DUMP) : path);
+        Path dump = Files.isDirectory(path) ? path.resolve(DUMP) : path;
+        Holder heap = analyse(dump);
+        Instant written = Instant.ofEpochMilli(dump.toFile().lastModified()).truncatedTo(ChronoUnit.SECONDS);
         List<Holder> holders = heap.descendants(heap.bytes() * MIN_PERCENT / 100);
         output.list(
                 output.isTable() ? tree(heap.bytes()) : VALUES,
@@ -75,7 +85,7 @@ final class HeapReport {
                         .toObject());
         output.printMessage("the heap has about " + Bytes.human(heap.bytes())
                 + "; each line holds the indented ones below it; holders of less than " + MIN_PERCENT
-                + "% are left out");
+                + "% are left out; the file is from " + written);
     }
 
     private static Holder analyse(Path dump) {

@@ -249,9 +249,7 @@ public final class KeeperCommand {
         request.addProperty("limit", limit);
         JsonObject answer = socket().send(request);
         IncidentView.print(answer, context.output());
-        IncidentView.lastMemoryError(answer)
-                .map(id -> lacksBundle(id) ? HeapReport.pending(id) : HeapReport.hint(id))
-                .ifPresent(context.output()::printMessage);
+        IncidentView.lastMemoryError(answer).flatMap(this::wayToTheDump).ifPresent(context.output()::printMessage);
         return ExitCode.OK.number();
     }
 
@@ -298,11 +296,15 @@ public final class KeeperCommand {
     }
 
     /** The list is already printed, so a keeper that has ended meanwhile must not change the exit code. */
-    private boolean lacksBundle(String id) {
+    private Optional<String> wayToTheDump(String id) {
         try {
-            return findIncident(id).get("bundle").getAsString().isEmpty();
+            String bundle = findIncident(id).get("bundle").getAsString();
+            if (bundle.isEmpty()) {
+                return Optional.of(HeapReport.pending(id));
+            }
+            return Optional.of(HeapReport.hasDump(bundle) ? HeapReport.hint(id) : HeapReport.missing(id, bundle));
         } catch (CliException unknown) {
-            return false;
+            return Optional.empty();
         }
     }
 

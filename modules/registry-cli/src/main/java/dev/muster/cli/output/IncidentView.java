@@ -30,8 +30,9 @@ public final class IncidentView {
     /** Returns the id of the newest incident that reports a memory error. */
     public static Optional<String> lastMemoryError(JsonObject answer) {
         return incidents(answer).stream()
-                .filter(incident -> UnitView.text(incident, "type").startsWith("MEMORY_ERROR_"))
+                .filter(incident -> UnitView.text(incident, "type").startsWith("MEMORY_"))
                 .map(incident -> UnitView.text(incident, "id"))
+                .distinct()
                 .reduce((older, newer) -> newer);
     }
 

@@ -235,7 +235,9 @@ final class KeeperCommandTest {
         assertThat(run("keeper", "incident", "orders.m2").messages()).contains("it has no bundle", "try again");
 
         answer = answer.replace("\"bundle\":\"", "\"bundle\":\"/data/bundles/b");
-        assertThat(run("keeper", "incidents").messages()).endsWith("muster keeper heap orders.m2\n");
+        assertThat(run("keeper", "incidents").messages())
+                .contains("orders.m2 has no heap dump; /data/bundles/b/bundle.json says why")
+                .doesNotContain("heap orders.m2");
     }
 
     @Test
@@ -247,6 +249,8 @@ final class KeeperCommandTest {
 
         assertThat(run("keeper", "incidents").messages()).endsWith("muster keeper heap orders.2\n");
         assertThat(run("keeper", "incident", "orders.2").messages()).endsWith("muster keeper heap orders.2\n");
+        assertThat(dump.toFile().setLastModified(5_000)).isTrue();
+        assertThat(run("keeper", "heap", "orders.2").messages()).contains("the file is from 1970-01-01T00:00:05Z");
         assertThat(run("keeper", "heap", "orders.2").data()).isEqualTo("""
                 SHARE       SIZE  OBJECTS  HOLDER
                  100%  256 bytes        1  static shop.Node.A\\nLL: shop.Node[]
