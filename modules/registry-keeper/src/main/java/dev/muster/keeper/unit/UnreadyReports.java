@@ -16,13 +16,16 @@ final class UnreadyReports {
     /** Keeps a flapping process from filling the journal. */
     private static final Duration MIN_INTERVAL = Duration.ofMinutes(1);
 
+    /** After a quiet time, this many reports need no interval. */
+    private static final int BURST = 5;
+
     private final Consumer<Action> actions;
 
     // The beginnings of the unready times that were reported last.
     private Instant explained = Instant.MIN;
     private Instant stuck = Instant.MIN;
 
-    private long lastStart;
+    private String lastNote = "";
     private Instant quietUntil = Instant.MIN;
 
     UnreadyReports(Consumer<Action> actions) {
@@ -42,10 +45,10 @@ final class UnreadyReports {
     void explain(UnitProcess process, Instant now) {
         if (isUnreadyFor(BRIEF, process, now)
                 && process.probeProblem().isPresent()
-                && !process.since().equals(explained)
-                && (process.start() != lastStart || !now.isBefore(quietUntil))) {
-            lastStart = process.start();
-            quietUntil = now.plus(MIN_INTERVAL);
+                && !(process.since().equals(explained) && process.probeNote().equals(lastNote))
+                && !now.isBefore(quietUntil)) {
+            Instant earliest = now.minus(MIN_INTERVAL.multipliedBy(BURST - 1L));
+            quietUntil = (quietUntil.isAfter(earliest) ? quietUntil : earliest).plus(MIN_INTERVAL);
             report(process, "process " + process.pid() + " is not ready" + process.probeNote());
         }
     }
@@ -62,6 +65,7 @@ final class UnreadyReports {
 
     private void report(UnitProcess process, String text) {
         explained = process.since();
+        lastNote = process.probeNote();
         actions.accept(new Action.RecordIncident(IncidentType.PROCESS_UNREADY, Long.toString(process.start()), text));
     }
 

@@ -37,13 +37,27 @@ final class UnreadyReportsTest {
     }
 
     @Test
-    void flappingProcessIsReportedOnceAMinute() {
+    void flappingProcessIsReportedFiveTimesAndThenOnceAMinute() {
         for (int round = 0; round < 18; round++) {
             failFor(5);
             recoverFor(5);
         }
 
-        assertThat(host.journal).hasSize(3);
+        assertThat(host.journal).hasSize(7);
+    }
+
+    @Test
+    void anotherResultOfTheProbeIsReported() {
+        failFor(3);
+        host.machine.serving().probeFailed("the probe ready fails: timeout");
+        host.run(3);
+
+        assertThat(host.journal)
+                .extracting(Incident::text)
+                .hasSize(2)
+                .last()
+                .asString()
+                .endsWith("timeout");
     }
 
     private void failFor(int seconds) {
