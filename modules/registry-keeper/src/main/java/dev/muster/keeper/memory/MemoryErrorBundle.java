@@ -42,7 +42,12 @@ public record MemoryErrorBundle(
     private static final int HISTOGRAM_BYTES = 32 << 10;
 
     /** Collects the diagnostics, stores them in the archive, and returns the largest classes. Blocks. */
-    String store(IncidentArchive archive, WatchedJvm.Context context, Optional<WatchedJvm> watched, Path log)
+    String store(
+            IncidentArchive archive,
+            WatchedJvm.Context context,
+            Optional<WatchedJvm> watched,
+            Path log,
+            Runnable onAnswer)
             throws IOException {
         ProcessId process = watched.map(WatchedJvm::process).orElse(context.root());
         AttachedJvm jvm = new AttachedJvm(context.processes(), process);
@@ -54,6 +59,7 @@ public record MemoryErrorBundle(
                 throw new IOException("the JVM accepts no diagnostic commands from the keeper");
             }
             jvm.run(command, timeout, output);
+            onAnswer.run();
         };
         Map<String, String> texts = new TreeMap<>(context.output().files());
         texts.put("manifest.txt", manifest);

@@ -140,12 +140,13 @@ public final class MemoryWatch implements AutoCloseable {
      * Collects a bundle and stores it. Blocks. A failure is only logged. Also works after {@link #close}, and after the
      * end of the JVM.
      *
+     * @param onAnswer runs on the calling thread whenever the JVM has answered a command
      * @return a short text with the largest classes; empty if they are unknown
      */
-    public String storeBundle(MemoryErrorBundle bundle, IncidentArchive archive) {
+    public String storeBundle(MemoryErrorBundle bundle, IncidentArchive archive, Runnable onAnswer) {
         runningBundles.incrementAndGet();
         try {
-            return bundle.store(archive, context, jvm, log);
+            return bundle.store(archive, context, jvm, log, onAnswer);
         } catch (IOException | RuntimeException e) {
             LOG.error("cannot store the diagnostics bundle of {}: {}", bundle.unit(), e.toString());
             return "";

@@ -177,12 +177,14 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
                 facts,
                 secrets.values());
         MemoryWatch jvm = watch();
+        CompletableFuture<Boolean> firstAnswer = new CompletableFuture<>();
+        var unused = firstAnswer.thenRunAsync(() -> process.answersDiagnosis(now()), context.loop());
         boolean hasEnded = process.phase() == Phase.DOWN;
         // What the previous keeper got from the living process is better than a bundle without it.
         return CompletableFuture.supplyAsync(
                 () -> hasEnded && context.archive().open(order.name()).isPresent()
                         ? ""
-                        : jvm.storeBundle(bundle, context.archive()),
+                        : jvm.storeBundle(bundle, context.archive(), () -> firstAnswer.complete(true)),
                 context.workers());
     }
 

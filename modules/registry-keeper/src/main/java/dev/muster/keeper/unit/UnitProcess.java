@@ -35,6 +35,9 @@ final class UnitProcess {
     /** An idle connection cannot be told from a slow call, so it delays the stop by {@code grace}, but at most by this time. */
     private static final Duration MAX_CONNECTION_WAIT = Duration.ofSeconds(30);
 
+    /** In a JVM that does little but collect garbage, each command for a bundle takes seconds. */
+    private static final Duration TIME_FOR_A_DUMP = Duration.ofSeconds(45);
+
     private final long start;
     private final int slot;
 
@@ -423,6 +426,16 @@ final class UnitProcess {
     /** Gives a JVM time for a heap dump: it does not begin to count as hung, and is not killed as such. */
     void spareUntil(Instant end) {
         sparedUntil = end;
+    }
+
+    /** The JVM has given the first answer for its bundle, so a heap dump is worth a longer wait. Renews no wait that has ended. */
+    void answersDiagnosis(Instant now) {
+        sparedUntil = extended(sparedUntil, now);
+        keptUntil = extended(keptUntil, now);
+    }
+
+    private static Instant extended(Instant end, Instant now) {
+        return now.isBefore(end) ? Collections.max(List.of(end, now.plus(TIME_FOR_A_DUMP))) : end;
     }
 
     /** Repeats what the previous keeper may have decided and not done. */

@@ -68,7 +68,8 @@ final class WatchedScript implements AutoCloseable {
     String storeBundle() {
         return watch.storeBundle(
                 new MemoryErrorBundle("a", "m1", LogPosition.START, Optional.empty(), "argv", Map.of(), List.of()),
-                IncidentArchive.open(folder.resolve("bundles"), ArchiveBounds.DEFAULT, InstantSource.system()));
+                IncidentArchive.open(folder.resolve("bundles"), ArchiveBounds.DEFAULT, InstantSource.system()),
+                () -> {});
     }
 
     Path bundleFile(String name) throws IOException {

@@ -280,6 +280,23 @@ final class ReplacementTest {
         assertThat(host.programs).containsOnlyKeys(2L);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3})
+    void jvmThatAnswersGetsUpToAMinuteForItsBundle(int restarts) {
+        start(JAVA, FIXED, "memory: {restarts: " + restarts + "}");
+        host.finishesBundles = false;
+        host.error(serving(), HEAP, false);
+        host.programs.get(1L).hangs = true;
+        host.machine.hung(serving(), "no answer", host.now);
+        host.run(10);
+        serving().answersDiagnosis(host.now);
+
+        host.run(44);
+        assertThat(host.programs).containsOnlyKeys(1L);
+        host.run(4);
+        assertThat(host.programs).containsOnlyKeys(2L);
+    }
+
     @Test
     void stopByAnOperatorDoesNotWaitForTheBundleOfAHungJvm() {
         start(JAVA, OVERLAP, "memory: {restarts: 0}");
@@ -290,6 +307,7 @@ final class ReplacementTest {
         assertThat(host.programs).containsOnlyKeys(1L);
 
         host.machine.stop(host.now);
+        serving().answersDiagnosis(host.now);
         host.run(2);
         assertThat(host.programs).isEmpty();
     }
