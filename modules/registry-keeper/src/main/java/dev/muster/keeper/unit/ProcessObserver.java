@@ -150,8 +150,7 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
     public void hung(String reason, Optional<String> problem) {
         if (process.isServing()) {
             report(MemoryWatch::examineHang);
-            process.probeFailed(problem.map(secrets::hideIn).orElse(""));
-            machine.hung(process, reason, now());
+            machine.hung(process, reason, problem.map(secrets::hideIn).orElse(""), now());
             afterProbe.run();
         }
     }

@@ -233,7 +233,11 @@ final class UnitStateMachine {
     private void stuck(UnitProcess process, Instant now) {
         if (refusals.incidentOf(process).isPresent()
                 && process.manifest().memory().restarts() > 0) {
-            hung(process, UnreadyReports.describeStuck(process), now);
+            hung(
+                    process,
+                    UnreadyReports.describeStuck(process),
+                    process.probeProblem().orElse(""),
+                    now);
         } else {
             unready.reportStuck(process);
         }
@@ -320,11 +324,13 @@ final class UnitStateMachine {
         }
     }
 
-    /** The failure threshold of the liveness probe is reached. */
-    void hung(UnitProcess process, String reason, Instant now) {
+    /** The failure threshold of the liveness probe is reached. {@code problem} is its last result, or empty. */
+    void hung(UnitProcess process, String reason, String problem, Instant now) {
         if (process.isServing() && now.isBefore(pausedUntil)) {
+            process.probeFailed(problem);
             readinessProbed(process, false, now);
         } else if (process.isServing() && !process.isSpared(now)) {
+            process.probeFailed(problem);
             hang(process, "hung: " + reason, now);
             restarts.hung(reason + process.probeNote() + memoryNote(process), processes.startAfter(process));
         }

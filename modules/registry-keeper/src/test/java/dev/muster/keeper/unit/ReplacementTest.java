@@ -287,7 +287,7 @@ final class ReplacementTest {
         host.finishesBundles = false;
         host.error(serving(), HEAP, false);
         host.programs.get(1L).hangs = true;
-        host.machine.hung(serving(), "no answer", host.now);
+        host.machine.hung(serving(), "no answer", "", host.now);
         host.run(10);
         serving().answersDiagnosis(host.now);
 
@@ -391,7 +391,7 @@ final class ReplacementTest {
         start(JAVA, OVERLAP, "memory: {cap: " + cap + "}");
         host.error(serving(), HEAP, false);
         host.run(secondsAfterError);
-        host.machine.hung(serving(), "no answer", host.now);
+        host.machine.hung(serving(), "no answer", "", host.now);
         host.act();
 
         assertThat(host.journal.get(1).text())

@@ -198,7 +198,7 @@ final class SimulatedHost {
             process.idle();
         }
         if (program.hangs) {
-            machine.hung(process, "no answer", now);
+            machine.hung(process, "no answer", "", now);
         } else if (++program.age >= 3 && !program.version.equals("stalls")) {
             process.proof().passed(now);
             machine.readinessProbed(process, true, now);

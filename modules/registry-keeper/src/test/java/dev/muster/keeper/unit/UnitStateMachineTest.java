@@ -235,7 +235,7 @@ final class UnitStateMachineTest {
                 machine.readinessProbed(machine.serving(), true, now);
             }
             if (moment > 2) {
-                machine.hung(machine.serving(), "no answer", now);
+                machine.hung(machine.serving(), "no answer", "", now);
             }
             machine.stop(now);
             now = now.plusSeconds(2);
@@ -264,7 +264,7 @@ final class UnitStateMachineTest {
     @Test
     void hungUnitIsHiddenDumpedEndedAndStartedAgain() {
         startAndBecomeReady();
-        machine.hung(machine.serving(), "no answer", now);
+        machine.hung(machine.serving(), "no answer", "", now);
         machine.tick(true, now);
         List<Action> actions = machine.takeActions();
         assertThat(actions.get(0)).isEqualTo(step(Step.LIST_DOWN));
@@ -297,7 +297,7 @@ final class UnitStateMachineTest {
     void pausedUnitIsLeftAloneUntilThePauseEnds() {
         startAndBecomeReady();
         machine.pause(now.plusSeconds(30));
-        machine.hung(machine.serving(), "no answer", now);
+        machine.hung(machine.serving(), "no answer", "", now);
         assertThat(machine.takeActions()).containsExactly(step(Step.LIST_DOWN));
         machine.exited(machine.serving(), KILLED, now);
         machine.takeActions();

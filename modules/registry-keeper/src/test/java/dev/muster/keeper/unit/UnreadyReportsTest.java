@@ -60,6 +60,16 @@ final class UnreadyReportsTest {
                 .endsWith("timeout");
     }
 
+    @Test
+    void livenessProbeThatIsIgnoredDuringABundleCausesNoReport() {
+        failFor(3);
+        host.machine.serving().spareUntil(host.now.plusSeconds(10));
+        host.machine.hung(host.machine.serving(), "no answer", "the probe alive fails: timeout", host.now);
+        host.run(3);
+
+        assertThat(host.journal).hasSize(1);
+    }
+
     private void failFor(int seconds) {
         host.programs.get(1L).age = -1_000;
         host.machine.serving().probeFailed(PROBLEM);
