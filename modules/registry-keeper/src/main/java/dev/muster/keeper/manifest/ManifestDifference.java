@@ -34,22 +34,33 @@ public final class ManifestDifference {
             return from == null ? "added" : "changed";
         }
         if (from instanceof List<?> before && to instanceof List<?> after) {
-            return withoutKept(before, after) + " -> " + withoutKept(after, before);
+            return describeLists(before, after);
         }
         return (from == null ? "not set" : from) + " -> " + to;
     }
 
     /** Leaves out the beginning and the end that both lists share, because they would hide the change in a long command. */
-    private static List<Object> withoutKept(List<?> list, List<?> other) {
-        int shared = Math.min(list.size(), other.size());
+    private static String describeLists(List<?> before, List<?> after) {
+        int shared = Math.min(before.size(), after.size());
         int head = 0;
-        while (head < shared && list.get(head).equals(other.get(head))) {
+        while (head < shared && before.get(head).equals(after.get(head))) {
             head++;
         }
         int tail = 0;
-        while (head + tail < shared && list.get(list.size() - 1 - tail).equals(other.get(other.size() - 1 - tail))) {
+        while (head + tail < shared
+                && before.get(before.size() - 1 - tail).equals(after.get(after.size() - 1 - tail))) {
             tail++;
         }
+        if (head + tail == before.size()) {
+            return "added " + after.subList(head, after.size() - tail);
+        }
+        if (head + tail == after.size()) {
+            return "removed " + before.subList(head, before.size() - tail);
+        }
+        return middle(before, head, tail) + " -> " + middle(after, head, tail);
+    }
+
+    private static List<Object> middle(List<?> list, int head, int tail) {
         List<Object> shown = new ArrayList<>(list.subList(head, list.size() - tail));
         if (head > 0) {
             shown.add(0, "...");

@@ -10,8 +10,8 @@ final class ManifestDifferenceTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         [/bin/a, -jar, 1.jar, -v] | [/bin/a, -jar, 2.jar, -v] | [..., 1.jar, ...] -> [..., 2.jar, ...]
-        [/bin/a, -v]              | [/bin/a, -v, -v]          | [...] -> [..., -v]
-        [/bin/a, -q, -v]          | [/bin/a, -v]              | [..., -q, ...] -> [..., ...]
+        [/bin/a, -v]              | [/bin/a, -v, -v]          | added [-v]
+        [/bin/a, -q, -v]          | [/bin/a, -v]              | removed [-q]
         [/bin/a]                  | [/bin/b]                  | [/bin/a] -> [/bin/b]
         """)
     void commandShowsOnlyThePartThatChanges(String before, String after, String difference) {
