@@ -90,6 +90,12 @@ final class BundleFolder {
         Map<String, Object> bundle = new LinkedHashMap<>();
         bundle.put("time", time);
         bundle.put("complete", complete);
+        bundle.put(
+                "missing",
+                parts.stream()
+                        .filter(part -> part.outcome() == Outcome.MISSING)
+                        .map(Part::file)
+                        .toList());
         bundle.put("facts", facts);
         bundle.put("parts", parts);
         String file = Diagnostics.DESCRIPTION;

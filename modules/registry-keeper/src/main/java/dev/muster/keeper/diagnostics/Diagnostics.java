@@ -84,9 +84,10 @@ public final class Diagnostics {
             target.log().ifPresent(log -> add(write("log.txt", MAX_LOG_BYTES, out -> copyEnd(log, out))));
             target.newLog().ifPresent(log -> add(write("new-instance.log", MAX_LOG_BYTES, out -> copyStart(log, out))));
             target.texts().forEach(this::writeText);
+            // The first answer earns the JVM more time, so the first command needs no collection.
+            writeCommandOutput("vm-flags.txt", "VM.flags", SLOW_TIMEOUT);
             writeCommandOutput(HISTOGRAM, "GC.class_histogram", SLOW_TIMEOUT);
             writeCommandOutput("threads.txt", "Thread.print -l", SLOW_TIMEOUT);
-            writeCommandOutput("vm-flags.txt", "VM.flags", QUICK_TIMEOUT);
             if (target.heapDump()) {
                 add(heapDump());
             }

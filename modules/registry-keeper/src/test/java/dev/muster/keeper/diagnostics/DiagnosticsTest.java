@@ -159,6 +159,15 @@ final class DiagnosticsTest {
         assertThat(commands).noneMatch(command -> command.startsWith("GC.heap_dump"));
         JsonArray described = description().getAsJsonArray("parts");
         assertThat(described.toString()).contains("1428480 do not fit");
+        assertThat(description().get("missing")).hasToString("[\"heap.hprof.gz\"]");
+    }
+
+    @Test
+    void firstCommandNeedsNoCollection() {
+        List<String> commands = new ArrayList<>();
+        diagnostics.collect(
+                folder, target(1, (command, bound, out) -> commands.add(command), Optional.empty()), PLENTY);
+        assertThat(commands).startsWith("VM.flags", "GC.class_histogram");
     }
 
     @Test
