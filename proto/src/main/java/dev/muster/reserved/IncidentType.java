@@ -39,6 +39,8 @@ public enum IncidentType {
     NOT_LISTED,
     /** The process has failed its readiness probe for some time. The text says how. */
     PROCESS_UNREADY,
+    /** A process that was reported as not ready passes its probe again. */
+    PROCESS_READY_AGAIN,
     /** An operator replaces the process of a unit. One of the next two incidents follows. */
     DEPLOYMENT_STARTED,
     /** The new process serves, and the old one has ended. */

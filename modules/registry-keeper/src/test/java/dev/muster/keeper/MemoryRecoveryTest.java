@@ -149,6 +149,12 @@ final class MemoryRecoveryTest {
         assertThat(host.incidents("orders")).singleElement().asString().contains("MAX_RESTARTS");
         assertThat(host.pid("orders")).isEqualTo(pid);
         assertThat(get("/ping").join().statusCode()).isEqualTo(200);
+        assertThat(host.status("orders").get("memoryIncident").getAsString())
+                .isEqualTo(host.incidents("orders").get(0).split(" ", -1)[1]);
+
+        host.command("restart", "orders");
+        host.awaitRestarted("orders", pid);
+        assertThat(host.status("orders").get("memoryIncident").getAsString()).isEmpty();
     }
 
     @Tag("long")
@@ -173,6 +179,37 @@ final class MemoryRecoveryTest {
                 .anySatisfy(line ->
                         assertThat(line).startsWith("MEMORY_DIAGNOSED " + id).contains("byte[]"))
                 .anySatisfy(line -> assertThat(line).startsWith("PROCESS_HUNG").endsWith(id));
+    }
+
+    @Tag("slow")
+    @Test
+    void jvmThatHasAnsweredOnceIsNotKilledDuringASlowBundle() throws Exception {
+        launcher = JAVA + ", -Xmx512m";
+        Path door = Files.createFile(host.manifests().resolve("door"));
+        unit("auto", 0, "0s\nalive: {exec: [/bin/ls, '" + door + "'], every: 50ms, failures: 1}");
+        host.start();
+        long pid = host.awaitReady("orders");
+        get("/oom?caught=true").join();
+        get("/retain").join();
+        awaitIncident("MEMORY_ERROR_WITHOUT_RESTART");
+
+        Files.delete(door);
+        await().atMost(TestHost.TIMEOUT).pollInterval(Duration.ofMillis(10)).until(() -> bundleHas("vm-flags.txt"));
+        TestSignals.send("STOP", pid);
+        Duration beyondTheTimeOfASilentJvm = Duration.ofSeconds(20);
+        await().during(beyondTheTimeOfASilentJvm)
+                .atMost(beyondTheTimeOfASilentJvm.plusSeconds(5))
+                .until(() -> TestHost.isAlive(pid));
+        TestSignals.send("CONT", pid);
+
+        awaitIncident("MEMORY_DIAGNOSED");
+        assertThat(bundleHas("heap.hprof.gz")).isTrue();
+    }
+
+    private boolean bundleHas(String file) throws IOException {
+        try (Stream<Path> bundles = Files.list(host.data().resolve("bundles"))) {
+            return bundles.anyMatch(bundle -> Files.exists(bundle.resolve(file)));
+        }
     }
 
     @Tag("long")

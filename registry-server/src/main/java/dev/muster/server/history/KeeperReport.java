@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.history;
 
+import dev.muster.reserved.IncidentCause;
 import dev.muster.reserved.IncidentType;
 import dev.muster.v1.Event;
 import dev.muster.v1.EventType;
 import dev.muster.v1.ExplanationReason;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +15,6 @@ import org.jspecify.annotations.Nullable;
 public record KeeperReport(ExplanationReason reason, String text) {
     private static final Map<String, Effect> BY_KIND = Stream.of(IncidentType.values())
             .collect(Collectors.toUnmodifiableMap(IncidentType::eventKind, KeeperReport::effectOf));
-
-    /** By this mark a keeper recognises the events that it has appended. */
-    private static final Pattern MARK = Pattern.compile(" \\[\\S+Z \\S+ \\S+#\\d+]$");
 
     /** What an event of a client says about the process of its instance. */
     private enum Effect {
@@ -69,6 +66,7 @@ public record KeeperReport(ExplanationReason reason, String text) {
             case START_MICROSERVICES_STOPPED_OUTSIDE_MUSTER_AFTER,
                     START_TECHNICAL_PROCESSES_STOPPED_OUTSIDE_MUSTER_AFTER,
                     DEPLOYMENT_SUCCEEDED,
+                    PROCESS_READY_AGAIN,
                     NOT_LISTED,
                     INTERRUPTED -> Effect.ENDS_REPORT;
             case PROCESS_PID_IS_NOT_ALIVE,
@@ -87,6 +85,6 @@ public record KeeperReport(ExplanationReason reason, String text) {
 
     /** Returns the cause of a report for people. */
     public static String cause(Event report) {
-        return MARK.matcher(report.getCause()).replaceFirst("");
+        return IncidentCause.parse(report.getCause()).text();
     }
 }

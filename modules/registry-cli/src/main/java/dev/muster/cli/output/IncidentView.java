@@ -56,6 +56,7 @@ public final class IncidentView {
             case PROCESS_PID_IS_NOT_ALIVE_ADD_TO_RESTART_LIST -> "restart planned";
             case PROCESS_HUNG -> "hung";
             case PROCESS_UNREADY -> "unready";
+            case PROCESS_READY_AGAIN -> "ready again";
             case CRASH_LOOP_BACKOFF -> "backoff";
             case GAVE_UP -> "gave up";
             case MEMORY_ERROR_WITH_RESTART_BEFORE -> "replacement";

@@ -44,6 +44,10 @@ public final class UnitView {
         JsonObject second = unit.getAsJsonObject("second");
         return Stream.of(
                         text(unit, "probe"),
+                        text(unit, "memoryIncident").isEmpty()
+                                ? ""
+                                : "it had a memory error and got no larger size; see 'muster keeper incident "
+                                        + text(unit, "memoryIncident") + "'",
                         second == null
                                 ? ""
                                 : "its " + text(second, "role") + ", pid " + text(second, "pid") + ", is "

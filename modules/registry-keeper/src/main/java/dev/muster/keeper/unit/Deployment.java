@@ -207,11 +207,11 @@ final class Deployment {
         if (running.failure().isEmpty() && isTrying(processes.current())) {
             judge(processes.current(), old, isForced, now);
         } else if (running.failure().isEmpty() && old.isStandby() && old.phase() == Phase.DRAINING) {
-            old.keepUntil(Instant.MAX);
+            old.delay().keepUntil(Instant.MAX);
             if (old.isDrained(now)
                     && hasPassedTrial(
                             processes.serving(), old.since().plus(old.manifest().drain()), now)) {
-                old.release();
+                old.delay().release();
             }
         }
         running.failure().ifPresent(reason -> {

@@ -89,11 +89,7 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
         }
         Optional<Exit> exit = driver.pollExit(now());
         if (exit.isPresent()) {
-            LOG.info(
-                    "{}: process {} ended: {}",
-                    process.manifest().unit(),
-                    process.pid(),
-                    process.isRetiring() && exit.get().equals(Exit.UNKNOWN) ? "as requested" : exit.get());
+            LOG.info("{}: process {} ended: {}", process.manifest().unit(), process.pid(), describe(exit.get()));
             report(jvm -> jvm.examineExit(exit.get()));
             machine.exited(process, exit.get(), now());
         } else if (process.isOverdue(now())) {
@@ -105,6 +101,17 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
                     .filter(id -> driver.knowsEnvironment(now()))
                     .ifPresent(id -> probes.probe(process.phase(), id, process.ports(), now(), this));
         }
+    }
+
+    private String describe(Exit exit) {
+        if (!exit.equals(Exit.UNKNOWN)) {
+            return exit.toString();
+        }
+        return switch (process.phase()) {
+            case DRAINING, STOPPING -> "as requested";
+            case HUNG -> "after its hang";
+            default -> exit + " (only the parent of a process learns its exit code)";
+        };
     }
 
     private void applyNewPolicies() {
@@ -177,7 +184,7 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
                 secrets.values());
         MemoryWatch jvm = watch();
         CompletableFuture<Boolean> firstAnswer = new CompletableFuture<>();
-        var unused = firstAnswer.thenRunAsync(() -> process.answersDiagnosis(now()), context.loop());
+        var unused = firstAnswer.thenRunAsync(() -> process.delay().extendForDump(now()), context.loop());
         boolean hasEnded = process.phase() == Phase.DOWN;
         // What the previous keeper got from the living process is better than a bundle without it.
         return CompletableFuture.supplyAsync(

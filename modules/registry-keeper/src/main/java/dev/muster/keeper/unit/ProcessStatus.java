@@ -36,6 +36,12 @@ final class ProcessStatus {
         status.addProperty("preparing", machine.conditions().preparation().isPresent());
         status.addProperty("unwatched", runs ? serving.jvm().limitation() : "");
         status.addProperty("probe", serving.probeProblem().orElse(""));
+        status.addProperty(
+                "memoryIncident",
+                machine.refusals()
+                        .anyIncidentOf(serving)
+                        .map(name -> loaded.unit() + "." + name)
+                        .orElse(""));
         status.add("sizes", sizes(serving, machine.grownSizes(), hostBytes));
         machine.processes().stream().skip(1).forEach(other -> {
             JsonObject second = new JsonObject();

@@ -136,6 +136,15 @@ final class RefusedErrors {
         return suspicionOf(process).map(last -> last.report().name);
     }
 
+    /** The name of an incident of this process, even if the process has served on since. */
+    Optional<String> anyIncidentOf(UnitProcess process) {
+        return incidentOf(process)
+                .or(() -> reports.values().stream()
+                        .filter(report -> report.start == process.start())
+                        .map(report -> report.name)
+                        .findFirst());
+    }
+
     private Optional<Suspect> suspicionOf(UnitProcess process) {
         return Optional.ofNullable(suspect).filter(last -> last.process() == process);
     }
@@ -148,7 +157,7 @@ final class RefusedErrors {
         }
         UnitProcess process = last.process();
         last.report().isDiagnosing = true;
-        process.spareUntil(now.plus(Replacement.HUNG_ALONE));
+        process.delay().spareUntil(now.plus(Replacement.HUNG_ALONE));
         actions.accept(new Action.Diagnose(
                 process,
                 last.report().name,
@@ -158,7 +167,7 @@ final class RefusedErrors {
     }
 
     private void diagnosed(UnitProcess process, Report report, String summary) {
-        process.spareUntil(Instant.MIN);
+        process.delay().spareUntil(Instant.MIN);
         report.hasBundle = true;
         if (!summary.isEmpty()) {
             actions.accept(new Action.RecordIncident(

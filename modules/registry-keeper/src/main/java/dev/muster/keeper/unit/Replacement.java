@@ -134,7 +134,7 @@ final class Replacement {
         isDiagnosing = true;
         Duration ifHung = overlaps ? HUNG_BESIDE_SUCCESSOR : HUNG_ALONE;
         Duration ifDrained = overlaps ? BESIDE_SUCCESSOR : ALONE;
-        old.keepUntil(now.plus(old.phase() == Phase.HUNG ? ifHung : ifDrained));
+        old.delay().keepUntil(now.plus(old.phase() == Phase.HUNG ? ifHung : ifDrained));
         return true;
     }
 

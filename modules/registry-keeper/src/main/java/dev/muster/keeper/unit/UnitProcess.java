@@ -35,9 +35,6 @@ final class UnitProcess {
     /** An idle connection cannot be told from a slow call, so it delays the stop by {@code grace}, but at most by this time. */
     private static final Duration MAX_CONNECTION_WAIT = Duration.ofSeconds(30);
 
-    /** In a JVM that does little but collect garbage, each command for a bundle takes seconds. */
-    private static final Duration TIME_FOR_A_DUMP = Duration.ofSeconds(45);
-
     private final long start;
     private final int slot;
 
@@ -45,6 +42,7 @@ final class UnitProcess {
     private final Consumer<Action> actions;
     private final PendingError error;
     private final Proof proof = new Proof();
+    private final StopDelay delay = new StopDelay();
     private Manifest manifest;
     private Phase phase;
     private Instant since;
@@ -56,8 +54,6 @@ final class UnitProcess {
     private JvmFacts jvm = JvmFacts.NONE;
     private @Nullable String failure;
     private String probeProblem = "";
-    private Instant keptUntil = Instant.MIN;
-    private Instant sparedUntil = Instant.MIN;
     private @Nullable Instant firstAnswer;
     private boolean wasReady;
     private boolean isStandby;
@@ -167,6 +163,10 @@ final class UnitProcess {
         return proof;
     }
 
+    StopDelay delay() {
+        return delay;
+    }
+
     PendingError error() {
         return error;
     }
@@ -238,11 +238,6 @@ final class UnitProcess {
         return phase == Phase.DRAINING
                 ? !wasReady || (!isStillListed && hasElapsed(manifest.drain(), now))
                 : !isActive();
-    }
-
-    /** See {@link #spareUntil}. */
-    boolean isSpared(Instant now) {
-        return now.isBefore(sparedUntil);
     }
 
     boolean hasProbe() {
@@ -403,7 +398,7 @@ final class UnitProcess {
     /** Ends the stop procedure if the process was not yet asked to end. Returns whether it serves again. */
     boolean serveAgain(Instant now) {
         if (phase == Phase.DRAINING) {
-            release();
+            delay.release();
             enter(wasReady ? Phase.READY : Phase.STARTING, now);
         }
         return isServing();
@@ -412,30 +407,6 @@ final class UnitProcess {
     void hang(String reason, Instant now) {
         failure = reason;
         enter(Phase.HUNG, now);
-    }
-
-    /** Delays the end of a drained or hung process. */
-    void keepUntil(Instant end) {
-        keptUntil = end;
-    }
-
-    void release() {
-        keptUntil = Instant.MIN;
-    }
-
-    /** Gives a JVM time for a heap dump: it does not begin to count as hung, and is not killed as such. */
-    void spareUntil(Instant end) {
-        sparedUntil = end;
-    }
-
-    /** The JVM has given the first answer for its bundle, so a heap dump is worth a longer wait. Renews no wait that has ended. */
-    void answersDiagnosis(Instant now) {
-        sparedUntil = extended(sparedUntil, now);
-        keptUntil = extended(keptUntil, now);
-    }
-
-    private static Instant extended(Instant end, Instant now) {
-        return now.isBefore(end) ? Collections.max(List.of(end, now.plus(TIME_FOR_A_DUMP))) : end;
     }
 
     /** Repeats what the previous keeper may have decided and not done. */
@@ -448,14 +419,14 @@ final class UnitProcess {
 
     /** Takes the next step of the stop procedure, if one is due. */
     void tick(Instant now) {
-        if (phase == Phase.DOWN || !isDrained(now) || awaitsIdle(now) || now.isBefore(keptUntil)) {
+        if (phase == Phase.DOWN || !isDrained(now) || awaitsIdle(now) || delay.isKept(now)) {
             return;
         }
         if (phase == Phase.DRAINING) {
             enter(Phase.STOPPING, now);
             order(Step.STOP);
         } else if (phase == Phase.HUNG && !isKilled) {
-            if (!isSpared(now)) {
+            if (!delay.isSpared(now)) {
                 kill(Step.DUMP_AND_KILL, now);
             }
         } else if (hasElapsed(manifest.grace(), now)) {

@@ -207,7 +207,7 @@ final class UnitProcesses {
                     running::diagnosed));
         }
         running.diagnosis().ifPresent(diagnosis -> {
-            old.release();
+            old.delay().release();
             if (old.phase() == Phase.DOWN && current.isServing()) {
                 actions.accept(incident.succeeded(old, current, diagnosis));
                 finish();
@@ -304,7 +304,7 @@ final class UnitProcesses {
             process.retire(now);
             process.unlisted(now);
             process.idle();
-            process.spareUntil(Instant.MIN);
+            process.delay().spareUntil(Instant.MIN);
         }
     }
 
@@ -329,7 +329,7 @@ final class UnitProcesses {
 
     /** Forgets the replacement, whose outcome is reported. */
     void finish() {
-        replacement().ifPresent(finished -> finished.old().release());
+        replacement().ifPresent(finished -> finished.old().delay().release());
         replacement = null;
     }
 }

@@ -145,6 +145,10 @@ final class UnitStateMachine {
         return manifests;
     }
 
+    RefusedErrors refusals() {
+        return refusals;
+    }
+
     Deployments deployments() {
         return deployments;
     }
@@ -214,6 +218,7 @@ final class UnitStateMachine {
                 && current.error().endsTheStart(now)) {
             failed(current, "a memory error during the start", now);
         }
+        unready.reportRecovery(current);
         if (!paused && !restarts.hasGivenUp() && !processes.isHealing(current)) {
             unready.explain(current, now);
         }
@@ -329,7 +334,7 @@ final class UnitStateMachine {
         if (process.isServing() && now.isBefore(pausedUntil)) {
             process.probeFailed(problem);
             readinessProbed(process, false, now);
-        } else if (process.isServing() && !process.isSpared(now)) {
+        } else if (process.isServing() && !process.delay().isSpared(now)) {
             process.probeFailed(problem);
             hang(process, "hung: " + reason, now);
             restarts.hung(reason + process.probeNote() + memoryNote(process), processes.startAfter(process));
@@ -463,14 +468,14 @@ final class UnitStateMachine {
             processes.retireAll(now);
             processes.all().stream()
                     .filter(process -> process.phase() == Phase.DRAINING)
-                    .forEach(process -> process.keepUntil(Instant.MAX));
+                    .forEach(process -> process.delay().keepUntil(Instant.MAX));
         }
     }
 
     /** Stops a suspended unit. */
     void halt(Instant now) {
         processes.retireAll(now);
-        processes.all().forEach(UnitProcess::release);
+        processes.all().forEach(process -> process.delay().release());
         serving().publish();
     }
 

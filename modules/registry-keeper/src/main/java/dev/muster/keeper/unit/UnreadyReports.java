@@ -5,8 +5,9 @@ import dev.muster.reserved.IncidentType;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** Reports in incidents that a process runs and is not ready. No I/O; not thread-safe. */
+/** Reports in incidents that a process runs and is not ready, and that it has recovered. No I/O; not thread-safe. */
 final class UnreadyReports {
     /** A shorter time is no incident, and an exit that follows within it has its own. */
     private static final Duration BRIEF = Duration.ofSeconds(2);
@@ -25,6 +26,7 @@ final class UnreadyReports {
     private Instant explained = Instant.MIN;
     private Instant stuck = Instant.MIN;
 
+    private @Nullable UnitProcess unrecovered;
     private String lastNote = "";
     private Instant quietUntil = Instant.MIN;
 
@@ -63,7 +65,20 @@ final class UnreadyReports {
         }
     }
 
+    /** Follows only a report, so the limit for a flapping process applies here, too. */
+    void reportRecovery(UnitProcess process) {
+        if (process == unrecovered && process.phase() == Phase.READY) {
+            unrecovered = null;
+            actions.accept(new Action.RecordIncident(
+                    IncidentType.PROCESS_READY_AGAIN,
+                    Long.toString(process.start()),
+                    "process " + process.pid() + " is ready again after "
+                            + Duration.between(explained, process.since()).toSeconds() + " s"));
+        }
+    }
+
     private void report(UnitProcess process, String text) {
+        unrecovered = process;
         explained = process.since();
         lastNote = process.probeNote();
         actions.accept(new Action.RecordIncident(IncidentType.PROCESS_UNREADY, Long.toString(process.start()), text));

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Phaser;
+import java.util.stream.Stream;
 
 /**
  * A small HTTP service that fails on request, in each way that a keeper has to detect. Depends only on the JDK.
@@ -23,6 +24,7 @@ import java.util.concurrent.Phaser;
  * GET /oom, /soe, /metaspace,    causes the error of that name. With caught=true, the service catches the error and
  *     /direct, /threads, /array  responds with 200. Otherwise the error ends the thread
  * GET /oom-forever               starts four threads that run out of heap repeatedly. That may end the HTTP server
+ * GET /retain                    keeps 8 million objects, so that a heap dump takes seconds
  * GET /exit?code=N               ends the process
  * GET /hang                      never responds
  * </pre>
@@ -67,6 +69,8 @@ public final class FaultyService {
             case "/ping" -> {}
             case "/oom" -> fillHeap();
             case "/oom-forever" -> fillHeapForever(4);
+            case "/retain" ->
+                RETAINED.add(Stream.generate(Object::new).limit(8_000_000).toArray());
             case "/soe" -> overflowStack(0);
             case "/metaspace" -> loadClasses();
             case "/direct" -> fillDirectMemory();

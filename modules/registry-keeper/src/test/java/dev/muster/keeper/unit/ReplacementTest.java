@@ -289,7 +289,7 @@ final class ReplacementTest {
         host.programs.get(1L).hangs = true;
         host.machine.hung(serving(), "no answer", "", host.now);
         host.run(10);
-        serving().answersDiagnosis(host.now);
+        serving().delay().extendForDump(host.now);
 
         host.run(44);
         assertThat(host.programs).containsOnlyKeys(1L);
@@ -307,7 +307,7 @@ final class ReplacementTest {
         assertThat(host.programs).containsOnlyKeys(1L);
 
         host.machine.stop(host.now);
-        serving().answersDiagnosis(host.now);
+        serving().delay().extendForDump(host.now);
         host.run(2);
         assertThat(host.programs).isEmpty();
     }

@@ -43,7 +43,29 @@ final class UnreadyReportsTest {
             recoverFor(5);
         }
 
-        assertThat(host.journal).hasSize(7);
+        assertThat(host.journal).filteredOn(Incident::type, "PROCESS_UNREADY").hasSize(7);
+        assertThat(host.journal)
+                .filteredOn(Incident::type, "PROCESS_READY_AGAIN")
+                .hasSize(7);
+    }
+
+    @Test
+    void recoveryIsReportedOnceUnderTheSameId() {
+        failFor(8);
+        recoverFor(10);
+
+        assertThat(host.journal).extracting(Incident::id).containsExactly("orders.1", "orders.1");
+        assertThat(host.journal.get(1).text()).isEqualTo("process 1 is ready again after 9 s");
+    }
+
+    @Test
+    void nextProcessIsNoRecovery() {
+        failFor(3);
+        host.exit(host.machine.serving());
+        host.run(10);
+
+        assertThat(host.machine.serving().phase()).isEqualTo(Phase.READY);
+        assertThat(host.journal).extracting(Incident::type).doesNotContain("PROCESS_READY_AGAIN");
     }
 
     @Test
@@ -63,7 +85,7 @@ final class UnreadyReportsTest {
     @Test
     void livenessProbeThatIsIgnoredDuringABundleCausesNoReport() {
         failFor(3);
-        host.machine.serving().spareUntil(host.now.plusSeconds(10));
+        host.machine.serving().delay().spareUntil(host.now.plusSeconds(10));
         host.machine.hung(host.machine.serving(), "no answer", "the probe alive fails: timeout", host.now);
         host.run(3);
 

@@ -10,6 +10,7 @@ export const INCIDENTS = new Map(
     process_pid_is_not_alive_add_to_restart_list: 'will be restarted',
     process_hung: 'hung',
     process_unready: 'runs, but is not ready',
+    process_ready_again: 'is ready again',
     crash_loop_backoff: 'ended again, its next start is delayed',
     gave_up: 'given up after too many restarts',
     memory_error_with_restart_before: 'ran out of memory, is replaced by a larger process',

@@ -48,7 +48,7 @@ function severityOf({ type, kind, status, maintenance }) {
   if (WARNING.includes(kind || type)) {
     return 'warn';
   }
-  return status === 'up' || kind === 'deployment_succeeded' ? 'ok' : 'off';
+  return status === 'up' || ['deployment_succeeded', 'process_ready_again'].includes(kind) ? 'ok' : 'off';
 }
 
 /**

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+
+/** The waits that keep a process alive, for its bundle or for a step of a deployment. No I/O; not thread-safe. */
+final class StopDelay {
+    /** In a JVM that does little but collect garbage, each command for a bundle takes seconds. */
+    private static final Duration TIME_FOR_A_DUMP = Duration.ofSeconds(45);
+
+    private Instant keptUntil = Instant.MIN;
+    private Instant sparedUntil = Instant.MIN;
+
+    /** Delays the end of a drained or hung process. */
+    void keepUntil(Instant end) {
+        keptUntil = end;
+    }
+
+    void release() {
+        keptUntil = Instant.MIN;
+    }
+
+    boolean isKept(Instant now) {
+        return now.isBefore(keptUntil);
+    }
+
+    /** Gives a JVM time for a heap dump: it does not begin to count as hung, and is not killed as such. */
+    void spareUntil(Instant end) {
+        sparedUntil = end;
+    }
+
+    boolean isSpared(Instant now) {
+        return now.isBefore(sparedUntil);
+    }
+
+    /** The JVM has given the first answer for its bundle, so a heap dump is worth a longer wait. Renews no wait that has ended. */
+    void extendForDump(Instant now) {
+        sparedUntil = extended(sparedUntil, now);
+        keptUntil = extended(keptUntil, now);
+    }
+
+    private static Instant extended(Instant end, Instant now) {
+        return now.isBefore(end) ? Collections.max(List.of(end, now.plus(TIME_FOR_A_DUMP))) : end;
+    }
+}
