@@ -264,6 +264,8 @@ public final class KeeperCommand {
             output.printMessage(HeapReport.hint(id));
         } else if (bundle.isEmpty()) {
             IncidentView.lastMemoryError(answer).map(HeapReport::pending).ifPresent(output::printMessage);
+        } else if (IncidentView.lastMemoryError(answer).isPresent()) {
+            output.printMessage(HeapReport.missing(id, bundle));
         }
         return ExitCode.OK.number();
     }

@@ -7,14 +7,17 @@ import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.RegistryEvent;
+import dev.muster.reserved.IncidentCause;
 import dev.muster.reserved.IncidentType;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.HashSet;
 import java.util.Iterator;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Finds the memory errors that keepers have reported. The instance keeps its id and may serve on, so its explanation
@@ -23,10 +26,11 @@ import java.util.Optional;
 final class MemoryIncidents {
     private static final Duration RECENT = Duration.ofDays(1);
     private static final int MAX_EVENTS = 2_000;
+    private static final Pattern PLAIN_ID = Pattern.compile("[\\w.@-]+");
     private static final Map<String, String> PREDICATES = Map.of(
-            kind(IncidentType.MEMORY_ERROR_WITH_RESTART_BEFORE), "began a replacement for lack of memory",
-            kind(IncidentType.MEMORY_ERROR_WITH_RESTART_AFTER), "had a replacement for lack of memory",
-            kind(IncidentType.MEMORY_ERROR_WITHOUT_RESTART), "had a memory error and got no larger size");
+            IncidentType.MEMORY_ERROR_WITH_RESTART_BEFORE.eventKind(), "began a replacement for lack of memory",
+            IncidentType.MEMORY_ERROR_WITH_RESTART_AFTER.eventKind(), "had a replacement for lack of memory",
+            IncidentType.MEMORY_ERROR_WITHOUT_RESTART.eventKind(), "had a memory error and got no larger size");
 
     private MemoryIncidents() {}
 
@@ -42,10 +46,15 @@ final class MemoryIncidents {
                 .consistency(instances.consistency());
         try {
             Iterator<RegistryEvent> events = client.events().list(query).iterator();
+            Set<String> renewed = new HashSet<>();
             for (int read = 0; events.hasNext(); read++) {
                 RegistryEvent event = events.next();
+                Optional<String> instance = event.key().map(key -> key.id());
                 if (PREDICATES.containsKey(event.kind())) {
-                    return describe(event);
+                    return instance.map(id -> describe(event, id, renewed.contains(id)));
+                }
+                if (showsNewProcess(event)) {
+                    instance.ifPresent(renewed::add);
                 }
                 if (read == MAX_EVENTS) {
                     return Optional.of("memory errors were searched only back to " + time(event)
@@ -61,14 +70,25 @@ final class MemoryIncidents {
         }
     }
 
-    private static Optional<String> describe(RegistryEvent event) {
-        return event.key()
-                .map(key -> key.id() + " " + PREDICATES.get(event.kind()) + " at " + time(event)
-                        + ", see 'muster keeper incidents' on its host: " + event.cause());
+    private static boolean showsNewProcess(RegistryEvent event) {
+        return event.kind().equals(IncidentType.DEPLOYMENT_SUCCEEDED.eventKind())
+                || (event.kind().equals(IncidentType.START_MICROSERVICES_STOPPED_OUTSIDE_MUSTER_AFTER.eventKind())
+                        && event.cause().contains("OK: pid "));
     }
 
-    private static String kind(IncidentType type) {
-        return type.name().toLowerCase(Locale.ROOT);
+    /** The first clause of the text has the outcome; the incident has the rest. */
+    private static String describe(RegistryEvent event, String instance, boolean hasNewProcess) {
+        IncidentCause cause = IncidentCause.parse(event.cause());
+        // Any client can append such an event, and a reader may paste the command.
+        String command = cause.incident()
+                .filter(PLAIN_ID.asMatchPredicate())
+                .map(id -> "incident " + id)
+                .orElse("incidents");
+        return instance + " " + PREDICATES.get(event.kind()) + " at " + time(event)
+                + (hasNewProcess
+                        ? ", and has had a new process since"
+                        : ": " + cause.text().split(";", 2)[0])
+                + "; see 'muster keeper " + command + "' on its host";
     }
 
     private static Instant time(RegistryEvent event) {

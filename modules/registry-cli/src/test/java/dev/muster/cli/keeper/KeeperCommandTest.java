@@ -37,6 +37,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the commands against a fake keeper. Its answers are recorded from a real one. */
 @Timeout(30)
@@ -238,6 +240,31 @@ final class KeeperCommandTest {
         assertThat(run("keeper", "incidents").messages())
                 .contains("orders.m2 has no heap dump; /data/bundles/b/bundle.json says why")
                 .doesNotContain("heap orders.m2");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        log.txt        | /a b.hprof | Heap dump file created [9 bytes]       | wrote its own to /a b.hprof; give
+        jvm-output.txt | a.hprof    | Heap dump file created [9 bytes]       | a.hprof in its working folder
+        log.txt        | /a.hprof   | Unable to create /a.hprof: File exists | an older dump is at /a.hprof
+        log.txt        | /a.hprof   | Dump file is incomplete: No space      | its log shows no success
+        """)
+    void dumpOfTheJvmItselfIsNamed(String log, String file, String outcome, String advice) throws IOException {
+        Files.writeString(folder.resolve(log), "started\nDumping heap to " + file + " ...\n" + outcome + "\n");
+        answer = INCIDENTS
+                .replace("GAVE_UP", "MEMORY_ERROR_WITHOUT_RESTART")
+                .replace("]}", "],\"bundle\":\"" + folder + "\"}");
+
+        assertThat(run("keeper", "incidents").messages()).contains(advice);
+        assertThat(run("keeper", "incident", "orders.2").messages()).contains(advice);
+        assertThat(run("keeper", "heap", "orders.2").messages()).contains(advice);
+    }
+
+    @Test
+    void memoryErrorOfAProcessThatServesOnIsNamed() {
+        answer = "{\"units\":[{\"unit\":\"orders\",\"phase\":\"ready\",\"memoryIncident\":\"orders.m1\"}]}";
+
+        assertThat(run("keeper", "ps").messages()).contains("orders: it had a memory error", "incident orders.m1'");
     }
 
     @Test

@@ -74,6 +74,30 @@ final class ExplainCommandTest {
     }
 
     @Test
+    void memoryErrorIsShortAndLeadsToItsIncident() {
+        shell.muster.explanations = new Explanations(POSITION, List.of());
+        String cause = "orders: MAX_SIZE; details [2026-03-01T02:05:07Z orders.m1 336f792e#9]";
+        addIncident("memory_error_without_restart", Duration.ofHours(2), cause);
+        assertThat(shell.run("explain", "orders").messages())
+                .contains(": orders: MAX_SIZE; see 'muster keeper incident orders.m1' on its host\n");
+
+        addIncident("memory_error_without_restart", Duration.ofHours(1), cause.replace("orders.m1", "$(id)"));
+        assertThat(shell.run("explain", "orders").messages()).contains("see 'muster keeper incidents'");
+    }
+
+    @Test
+    void memoryErrorOfAnEarlierProcessSaysSo() {
+        shell.muster.explanations = new Explanations(POSITION, List.of());
+        String restart = "start_microservices_stopped_outside_muster_after";
+        addIncident("memory_error_without_restart", Duration.ofHours(3));
+        addIncident(restart, Duration.ofHours(2), "FAILED: exit 1");
+        assertThat(shell.run("explain", "orders").messages()).doesNotContain("new process");
+
+        addIncident(restart, Duration.ofHours(1));
+        assertThat(shell.run("explain", "orders").messages()).contains("has had a new process since");
+    }
+
+    @Test
     void searchForReplacementsEndsAmongManyEventsAndSaysSo() {
         shell.muster.explanations = new Explanations(POSITION, List.of());
         addIncident("memory_error_with_restart_after", Duration.ofHours(2));
@@ -137,6 +161,10 @@ final class ExplainCommandTest {
     }
 
     private void addIncident(String kind, Duration age) {
+        addIncident(kind, age, "OK: pid 7");
+    }
+
+    private void addIncident(String kind, Duration age, String cause) {
         long sequence = events.all.size() + 1L;
         events.all.add(new RegistryEvent(
                 sequence,
@@ -144,7 +172,7 @@ final class ExplainCommandTest {
                 Instant.now().minus(age),
                 EventType.CLIENT,
                 kind,
-                "OK: pid 7",
+                cause,
                 "keeper",
                 Optional.of(InstanceKey.of("default", "orders", "a")),
                 0,

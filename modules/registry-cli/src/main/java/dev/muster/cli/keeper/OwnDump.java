@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.keeper;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Finds in the logs of a bundle what {@code -XX:+HeapDumpOnOutOfMemoryError} has done. A program can log any text, so
+ * the file is only named, and never opened. Stateless.
+ */
+final class OwnDump {
+    /** More than a bundle keeps of a log. */
+    private static final int MAX_LOG_BYTES = 1 << 20;
+
+    private static final Pattern BEGINNING = Pattern.compile("(?m)^Dumping heap to (.{1,4096}) \\.\\.\\.$");
+
+    private OwnDump() {}
+
+    /** Advice for an operator; empty if the logs show no such dump. */
+    static Optional<String> advice(Path bundle) {
+        return Stream.of("log.txt", "jvm-output.txt")
+                .flatMap(log -> read(bundle.resolve(log)).flatMap(OwnDump::adviceFrom).stream())
+                .findFirst();
+    }
+
+    private static Optional<String> adviceFrom(String log) {
+        Matcher beginning = BEGINNING.matcher(log);
+        if (!beginning.find()) {
+            return Optional.empty();
+        }
+        String file = beginning.group(1);
+        String place = file.startsWith("/") ? file : file + " in its working folder";
+        String outcome = log.substring(beginning.end());
+        if (outcome.contains("Unable to create " + file + ": File exists")) {
+            return Optional.of("the JVM wrote none either, because an older dump is at " + place
+                    + "; set -XX:HeapDumpPath to a folder");
+        }
+        return Optional.of(
+                outcome.contains("Heap dump file created")
+                        ? "the JVM wrote its own to " + place + "; give that file to 'muster keeper heap'"
+                        : "the JVM began its own at " + place + ", but its log shows no success");
+    }
+
+    private static Optional<String> read(Path log) {
+        try (InputStream in = Files.newInputStream(log)) {
+            return Optional.of(new String(in.readNBytes(MAX_LOG_BYTES), StandardCharsets.UTF_8));
+        } catch (IOException missingOrUnreadable) {
+            return Optional.empty();
+        }
+    }
+}
