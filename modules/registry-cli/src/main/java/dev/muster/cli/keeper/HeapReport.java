@@ -30,7 +30,7 @@ final class HeapReport {
 
     /** Why a recent memory error has no bundle. */
     static final String WHEN = "the keeper writes the bundle of a memory error only when the JVM gets no more calls,"
-            + " so after a recent error, try again in a minute";
+            + " and shows it when it is complete, so after a recent error, try again in a minute";
 
     private static final String DUMP = "heap.hprof.gz";
     private static final int MIN_PERCENT = 3;

@@ -21,6 +21,9 @@ final class OwnDump {
 
     private static final Pattern BEGINNING = Pattern.compile("(?m)^Dumping heap to (.{1,4096}) \\.\\.\\.$");
 
+    /** Safe to paste into a shell. */
+    private static final Pattern PLAIN_PATH = Pattern.compile("/[\\w./-]+");
+
     private OwnDump() {}
 
     /** Advice for an operator; empty if the logs show no such dump. */
@@ -42,10 +45,16 @@ final class OwnDump {
             return Optional.of("the JVM wrote none either, because an older dump is at " + place
                     + "; set -XX:HeapDumpPath to a folder");
         }
+        if (outcome.contains("Unable to create " + file) || outcome.contains("Dump file is incomplete")) {
+            return Optional.of("the JVM failed to write its own to " + place + "; its log says why");
+        }
+        // The bundle may have copied the log during the dump. The analysis recognises a truncated file.
+        String state =
+                outcome.contains("Heap dump file created") ? "the JVM wrote its own" : "the JVM was writing its own";
         return Optional.of(
-                outcome.contains("Heap dump file created")
-                        ? "the JVM wrote its own to " + place + "; give that file to 'muster keeper heap'"
-                        : "the JVM began its own at " + place + ", but its log shows no success");
+                PLAIN_PATH.matcher(file).matches()
+                        ? state + ": muster keeper heap " + file
+                        : state + " to " + place + "; give that file to 'muster keeper heap'");
     }
 
     private static Optional<String> read(Path log) {

@@ -247,7 +247,9 @@ final class KeeperCommandTest {
         log.txt        | /a b.hprof | Heap dump file created [9 bytes]       | wrote its own to /a b.hprof; give
         jvm-output.txt | a.hprof    | Heap dump file created [9 bytes]       | a.hprof in its working folder
         log.txt        | /a.hprof   | Unable to create /a.hprof: File exists | an older dump is at /a.hprof
-        log.txt        | /a.hprof   | Dump file is incomplete: No space      | its log shows no success
+        log.txt        | /a.hprof   | Dump file is incomplete: No space      | failed to write its own to /a.hprof
+        log.txt        | /a.hprof   | Unable to create /a.hprof: Denied      | failed to write its own to /a.hprof
+        log.txt        | /a.hprof   | ''                                     | was writing its own: muster keeper heap /a.hprof
         """)
     void dumpOfTheJvmItselfIsNamed(String log, String file, String outcome, String advice) throws IOException {
         Files.writeString(folder.resolve(log), "started\nDumping heap to " + file + " ...\n" + outcome + "\n");
