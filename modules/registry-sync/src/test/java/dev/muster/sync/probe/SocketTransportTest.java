@@ -16,6 +16,7 @@ import io.grpc.Server;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
+import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -174,14 +176,18 @@ final class SocketTransportTest {
         }
     }
 
-    /** Reads the startup message, and answers it with a message of this type. In the content, a bar stands for a zero byte. */
+    /**
+     * Reads the startup message, and answers it with a message of this type. In the content, a bar stands for a zero
+     * byte. The answer is one write, because the probe closes the connection as soon as the first bytes decide.
+     */
     private static void answerStartup(Socket socket, char type, String content) throws IOException {
         DataInputStream in = new DataInputStream(socket.getInputStream());
         assertThat(in.readNBytes(in.readInt() - 4)).asString(US_ASCII).startsWith("\0\3\0\0user\0muster-checker\0");
-        DataOutputStream out = new DataOutputStream(socket.getOutputStream());
+        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
         out.writeByte(type);
         out.writeInt(4 + content.length());
         out.writeBytes(content.replace('|', '\0'));
+        out.flush();
     }
 
     @ParameterizedTest
@@ -206,6 +212,25 @@ final class SocketTransportTest {
                 answerStartup(socket, type, content);
 
                 assertThat(outcome.get()).isEqualTo(expected);
+            }
+        }
+    }
+
+    @Test
+    void errorOfPostgresMayArriveInPieces() throws Exception {
+        try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            CompletableFuture<String> outcome =
+                    start("postgres", "db.test", listener.getLocalPort(), Map.of("tcp", "a"));
+            try (Socket socket = listener.accept()) {
+                socket.setTcpNoDelay(true);
+                socket.getInputStream().skipNBytes(8);
+                for (String piece : List.of("E\0", "\0\0\fC5")) {
+                    sends(piece).run(socket);
+                    await().during(Duration.ofMillis(100)).until(() -> !outcome.isDone());
+                }
+                sends("7P03\0\0").run(socket);
+
+                assertThat(outcome.get()).isEqualTo("not serving");
             }
         }
     }
