@@ -67,6 +67,7 @@ final class EarlierUnitFile {
                 launch,
                 null,
                 false,
-                false);
+                false,
+                null);
     }
 }

@@ -183,8 +183,9 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
                 facts,
                 secrets.values());
         MemoryWatch jvm = watch();
+        Instant start = now();
         CompletableFuture<Boolean> firstAnswer = new CompletableFuture<>();
-        var unused = firstAnswer.thenRunAsync(() -> process.delay().extendForDump(now()), context.loop());
+        var unused = firstAnswer.thenRunAsync(() -> process.delay().extendForDump(start, now()), context.loop());
         boolean hasEnded = process.phase() == Phase.DOWN;
         // What the previous keeper got from the living process is better than a bundle without it.
         return CompletableFuture.supplyAsync(

@@ -39,6 +39,7 @@ record ProcessRecord(
      * @param variables the digest of its files of variables
      * @param isStillListed whether its drain waits for the registry and the routes
      * @param awaitsCalls whether its stop waits for its connections
+     * @param reported null if that is unknown
      */
     record Details(
             Phase phase,
@@ -49,7 +50,8 @@ record ProcessRecord(
             PidFile.Launch launch,
             @Nullable String variables,
             boolean isStillListed,
-            boolean awaitsCalls) {}
+            boolean awaitsCalls,
+            @Nullable ReportedFaults reported) {}
 
     ProcessRecord withSlot(int other) {
         return new ProcessRecord(start, other, process, ports, claim, details);

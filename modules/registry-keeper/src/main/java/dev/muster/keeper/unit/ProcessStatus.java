@@ -38,8 +38,7 @@ final class ProcessStatus {
         status.addProperty("probe", serving.probeProblem().orElse(""));
         status.addProperty(
                 "memoryIncident",
-                machine.refusals()
-                        .anyIncidentOf(serving)
+                Optional.ofNullable(serving.reported().memoryIncident())
                         .map(name -> loaded.unit() + "." + name)
                         .orElse(""));
         status.add("sizes", sizes(serving, machine.grownSizes(), hostBytes));

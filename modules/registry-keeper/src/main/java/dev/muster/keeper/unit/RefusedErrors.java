@@ -106,6 +106,10 @@ final class RefusedErrors {
                     refusal.reason() + ": " + refusal.text() + "; " + error.describe() + " (pid " + process.pid() + ")"
                             + error.evidenceClause()));
         }
+        // An exhaustion tells more than a lesser error that follows it.
+        if (error.isExhaustion() || suspicionOf(process).isEmpty()) {
+            process.reported(process.reported().withMemoryIncident(report.name));
+        }
         if (error.isExhaustion()) {
             suspect = new Suspect(process, mostTelling(process, error), report, now.plus(PendingError.AFTERMATH));
         }
@@ -134,15 +138,6 @@ final class RefusedErrors {
     /** The name of the incident whose error would explain a failure of this process now. */
     Optional<String> incidentOf(UnitProcess process) {
         return suspicionOf(process).map(last -> last.report().name);
-    }
-
-    /** The name of an incident of this process, even if the process has served on since. */
-    Optional<String> anyIncidentOf(UnitProcess process) {
-        return incidentOf(process)
-                .or(() -> reports.values().stream()
-                        .filter(report -> report.start == process.start())
-                        .map(report -> report.name)
-                        .findFirst());
     }
 
     private Optional<Suspect> suspicionOf(UnitProcess process) {

@@ -3,13 +3,11 @@ package dev.muster.keeper.unit;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
-import java.util.List;
 
 /** The waits that keep a process alive, for its bundle or for a step of a deployment. No I/O; not thread-safe. */
 final class StopDelay {
     /** In a JVM that does little but collect garbage, each command for a bundle takes seconds. */
-    private static final Duration TIME_FOR_A_DUMP = Duration.ofSeconds(45);
+    private static final Duration TIME_FOR_A_BUNDLE = Duration.ofMinutes(1);
 
     private Instant keptUntil = Instant.MIN;
     private Instant sparedUntil = Instant.MIN;
@@ -37,12 +35,13 @@ final class StopDelay {
     }
 
     /** The JVM has given the first answer for its bundle, so a heap dump is worth a longer wait. Renews no wait that has ended. */
-    void extendForDump(Instant now) {
-        sparedUntil = extended(sparedUntil, now);
-        keptUntil = extended(keptUntil, now);
+    void extendForDump(Instant bundleStart, Instant now) {
+        Instant later = bundleStart.plus(TIME_FOR_A_BUNDLE);
+        sparedUntil = extended(sparedUntil, later, now);
+        keptUntil = extended(keptUntil, later, now);
     }
 
-    private static Instant extended(Instant end, Instant now) {
-        return now.isBefore(end) ? Collections.max(List.of(end, now.plus(TIME_FOR_A_DUMP))) : end;
+    private static Instant extended(Instant end, Instant later, Instant now) {
+        return now.isBefore(end) && later.isAfter(end) ? later : end;
     }
 }

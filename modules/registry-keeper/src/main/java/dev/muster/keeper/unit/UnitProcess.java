@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -61,6 +62,7 @@ final class UnitProcess {
     private boolean isStillListed;
     private boolean awaitsCalls;
     private @Nullable String variables;
+    private ReportedFaults reported;
 
     /** Continues from a record. {@code loaded} is the manifest that the keeper has now. */
     UnitProcess(
@@ -82,6 +84,7 @@ final class UnitProcess {
         this.variables = details.variables();
         this.isStillListed = details.isStillListed();
         this.awaitsCalls = details.awaitsCalls();
+        this.reported = Objects.requireNonNullElse(details.reported(), ReportedFaults.NONE);
         this.error = new PendingError(details.mark());
         this.actions = actions;
         this.since = now;
@@ -104,7 +107,8 @@ final class UnitProcess {
                         launch,
                         variables,
                         isStillListed,
-                        awaitsCalls));
+                        awaitsCalls,
+                        reported));
     }
 
     long start() {
@@ -161,6 +165,14 @@ final class UnitProcess {
 
     Proof proof() {
         return proof;
+    }
+
+    ReportedFaults reported() {
+        return reported;
+    }
+
+    void reported(ReportedFaults faults) {
+        reported = faults;
     }
 
     StopDelay delay() {

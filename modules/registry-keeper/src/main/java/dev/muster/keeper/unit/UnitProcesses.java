@@ -89,7 +89,8 @@ final class UnitProcesses {
                     PidFile.Launch.UNKNOWN,
                     null,
                     false,
-                    false);
+                    false,
+                    null);
         }
         return new UnitProcess(record, details, manifest, actions, now);
     }

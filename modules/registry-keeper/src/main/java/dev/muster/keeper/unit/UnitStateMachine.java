@@ -145,10 +145,6 @@ final class UnitStateMachine {
         return manifests;
     }
 
-    RefusedErrors refusals() {
-        return refusals;
-    }
-
     Deployments deployments() {
         return deployments;
     }

@@ -5,7 +5,6 @@ import dev.muster.reserved.IncidentType;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** Reports in incidents that a process runs and is not ready, and that it has recovered. No I/O; not thread-safe. */
 final class UnreadyReports {
@@ -26,7 +25,6 @@ final class UnreadyReports {
     private Instant explained = Instant.MIN;
     private Instant stuck = Instant.MIN;
 
-    private @Nullable UnitProcess unrecovered;
     private String lastNote = "";
     private Instant quietUntil = Instant.MIN;
 
@@ -67,18 +65,20 @@ final class UnreadyReports {
 
     /** Follows only a report, so the limit for a flapping process applies here, too. */
     void reportRecovery(UnitProcess process) {
-        if (process == unrecovered && process.phase() == Phase.READY) {
-            unrecovered = null;
+        Long since = process.reported().unreadySince();
+        if (since != null && process.phase() == Phase.READY) {
+            process.reported(process.reported().recovered());
             actions.accept(new Action.RecordIncident(
                     IncidentType.PROCESS_READY_AGAIN,
                     Long.toString(process.start()),
                     "process " + process.pid() + " is ready again after "
-                            + Duration.between(explained, process.since()).toSeconds() + " s"));
+                            + Duration.between(Instant.ofEpochMilli(since), process.since())
+                                    .toSeconds() + " s"));
         }
     }
 
     private void report(UnitProcess process, String text) {
-        unrecovered = process;
+        process.reported(process.reported().unready(process.since()));
         explained = process.since();
         lastNote = process.probeNote();
         actions.accept(new Action.RecordIncident(IncidentType.PROCESS_UNREADY, Long.toString(process.start()), text));

@@ -281,20 +281,35 @@ final class ReplacementTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 3})
-    void jvmThatAnswersGetsUpToAMinuteForItsBundle(int restarts) {
+    @CsvSource({"0, 1", "0, 10", "3, 1", "3, 10"})
+    void jvmThatAnswersGetsUpToAMinuteForItsBundle(int restarts, int secondsToAnswer) {
         start(JAVA, FIXED, "memory: {restarts: " + restarts + "}");
         host.finishesBundles = false;
         host.error(serving(), HEAP, false);
         host.programs.get(1L).hangs = true;
         host.machine.hung(serving(), "no answer", "", host.now);
-        host.run(10);
-        serving().delay().extendForDump(host.now);
+        host.run(secondsToAnswer);
+        serving().delay().extendForDump(host.now.minusSeconds(secondsToAnswer), host.now);
 
-        host.run(44);
+        host.run(59 - secondsToAnswer);
         assertThat(host.programs).containsOnlyKeys(1L);
         host.run(4);
         assertThat(host.programs).containsOnlyKeys(2L);
+    }
+
+    @Test
+    void processThatServesOnKeepsItsIncidentUntilItEnds() {
+        start(JAVA, OVERLAP, "memory: {restarts: 0}");
+        host.error(serving(), HEAP, false);
+        host.run(120);
+        host.machine.resetMemory();
+        host.startKeeper();
+        assertThat("orders." + serving().reported().memoryIncident())
+                .isEqualTo(host.journal.get(0).id());
+
+        host.exit(serving());
+        host.run(10);
+        assertThat(serving().reported().memoryIncident()).isNull();
     }
 
     @Test
@@ -307,7 +322,7 @@ final class ReplacementTest {
         assertThat(host.programs).containsOnlyKeys(1L);
 
         host.machine.stop(host.now);
-        serving().delay().extendForDump(host.now);
+        serving().delay().extendForDump(host.now, host.now);
         host.run(2);
         assertThat(host.programs).isEmpty();
     }

@@ -59,6 +59,22 @@ final class UnreadyReportsTest {
     }
 
     @Test
+    void nextKeeperReportsTheRecoveryOnceWithTheWholeTime() {
+        failFor(4);
+        host.startKeeper();
+        failFor(4);
+        host.startKeeper();
+        recoverFor(3);
+        host.startKeeper();
+        host.run(3);
+
+        assertThat(host.journal)
+                .filteredOn(Incident::type, "PROCESS_READY_AGAIN")
+                .extracting(Incident::text)
+                .containsExactly("process 1 is ready again after 9 s");
+    }
+
+    @Test
     void nextProcessIsNoRecovery() {
         failFor(3);
         host.exit(host.machine.serving());
