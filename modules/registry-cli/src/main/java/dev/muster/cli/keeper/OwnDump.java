@@ -29,7 +29,9 @@ final class OwnDump {
     /** Advice for an operator; empty if the logs show no such dump. */
     static Optional<String> advice(Path bundle) {
         return Stream.of("log.txt", "jvm-output.txt")
-                .flatMap(log -> read(bundle.resolve(log)).flatMap(OwnDump::adviceFrom).stream())
+                .map(bundle::resolve)
+                .filter(Files::isRegularFile)
+                .flatMap(log -> read(log).flatMap(OwnDump::adviceFrom).stream())
                 .findFirst();
     }
 
@@ -60,7 +62,7 @@ final class OwnDump {
     private static Optional<String> read(Path log) {
         try (InputStream in = Files.newInputStream(log)) {
             return Optional.of(new String(in.readNBytes(MAX_LOG_BYTES), StandardCharsets.UTF_8));
-        } catch (IOException missingOrUnreadable) {
+        } catch (IOException unreadable) {
             return Optional.empty();
         }
     }

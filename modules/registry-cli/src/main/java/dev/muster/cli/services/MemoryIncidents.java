@@ -31,6 +31,9 @@ final class MemoryIncidents {
             IncidentType.MEMORY_ERROR_WITH_RESTART_BEFORE.eventKind(), "began a replacement for lack of memory",
             IncidentType.MEMORY_ERROR_WITH_RESTART_AFTER.eventKind(), "had a replacement for lack of memory",
             IncidentType.MEMORY_ERROR_WITHOUT_RESTART.eventKind(), "had a memory error and got no larger size");
+    private static final Set<String> RESTART_OUTCOMES = Set.of(
+            IncidentType.START_MICROSERVICES_STOPPED_OUTSIDE_MUSTER_AFTER.eventKind(),
+            IncidentType.START_TECHNICAL_PROCESSES_STOPPED_OUTSIDE_MUSTER_AFTER.eventKind());
 
     private MemoryIncidents() {}
 
@@ -72,8 +75,7 @@ final class MemoryIncidents {
 
     private static boolean showsNewProcess(RegistryEvent event) {
         return event.kind().equals(IncidentType.DEPLOYMENT_SUCCEEDED.eventKind())
-                || (event.kind().equals(IncidentType.START_MICROSERVICES_STOPPED_OUTSIDE_MUSTER_AFTER.eventKind())
-                        && event.cause().contains("OK: pid "));
+                || (RESTART_OUTCOMES.contains(event.kind()) && event.cause().contains("OK: pid "));
     }
 
     /** The first clause of the text has the outcome; the incident has the rest. */

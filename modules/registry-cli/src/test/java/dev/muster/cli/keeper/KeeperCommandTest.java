@@ -263,6 +263,17 @@ final class KeeperCommandTest {
     }
 
     @Test
+    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void logOfABundleThatIsAPipeIsNotOpened() throws Exception {
+        assertThat(new ProcessBuilder("mkfifo", folder.resolve("log.txt").toString())
+                        .start()
+                        .waitFor())
+                .isZero();
+
+        assertThat(run("keeper", "heap", folder.toString()).messages()).contains("no heap dump");
+    }
+
+    @Test
     void memoryErrorOfAProcessThatServesOnIsNamed() {
         answer = "{\"units\":[{\"unit\":\"orders\",\"phase\":\"ready\",\"memoryIncident\":\"orders.m1\"}]}";
 

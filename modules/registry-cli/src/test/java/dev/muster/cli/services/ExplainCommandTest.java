@@ -24,6 +24,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ExplainCommandTest {
     private static final Position POSITION = new Position(1, 1, 100);
@@ -85,10 +87,11 @@ final class ExplainCommandTest {
         assertThat(shell.run("explain", "orders").messages()).contains("see 'muster keeper incidents'");
     }
 
-    @Test
-    void memoryErrorOfAnEarlierProcessSaysSo() {
+    @ParameterizedTest
+    @ValueSource(strings = {"microservices", "technical_processes"})
+    void memoryErrorOfAnEarlierProcessSaysSo(String units) {
         shell.muster.explanations = new Explanations(POSITION, List.of());
-        String restart = "start_microservices_stopped_outside_muster_after";
+        String restart = "start_" + units + "_stopped_outside_muster_after";
         addIncident("memory_error_without_restart", Duration.ofHours(3));
         addIncident(restart, Duration.ofHours(2), "FAILED: exit 1");
         assertThat(shell.run("explain", "orders").messages()).doesNotContain("new process");
