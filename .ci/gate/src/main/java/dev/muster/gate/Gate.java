@@ -102,8 +102,9 @@ public final class Gate {
             return;
         }
         plan.required().forEach(suite -> step(suite.name(), () -> run(suite, maven)));
+        Duration timeOfRequired = elapsed();
         for (Suite suite : plan.chosen()) {
-            if (elapsed().plusSeconds(suite.seconds()).compareTo(LATEST_END) > 0) {
+            if (elapsed().plus(plan.expectedTime(suite, timeOfRequired)).compareTo(LATEST_END) > 0) {
                 findings.leaveOut(suite);
             } else {
                 step(suite.name(), () -> run(suite, maven));

@@ -2,6 +2,7 @@
 package dev.muster.gate;
 
 import dev.muster.gate.Suite.Priority;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -50,6 +51,12 @@ record Plan(List<Suite> required, List<Suite> chosen, List<Suite> leftOut) {
             }
         }
         return new Plan(required, chosen, leftOut);
+    }
+
+    /** The time of a suite on a machine that has needed {@code timeOfRequired} for the steps and the required suites. */
+    Duration expectedTime(Suite suite, Duration timeOfRequired) {
+        long planned = (long) STEPS_SECONDS + seconds(required);
+        return Duration.ofSeconds(suite.seconds() * Math.max(planned, timeOfRequired.toSeconds()) / planned);
     }
 
     /** Orders by priority. Suites of high priority keep the order of their file; among others, the most specific is the first. */

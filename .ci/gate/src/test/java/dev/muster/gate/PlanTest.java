@@ -4,6 +4,7 @@ package dev.muster.gate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +49,16 @@ final class PlanTest {
             command = ./soak.sh
             paths = proto
             """.formatted(Plan.TOTAL_SECONDS - Plan.STEPS_SECONDS - 1800));
+
+    @Test
+    void slowMachineLengthensTheExpectedTimeAndAFastOneDoesNotShortenIt() {
+        Plan plan = Plan.of(SUITES, List.of("deploy/pods.sh"), FILES);
+        Suite distribution = plan.chosen().get(0);
+        Duration planned = Duration.ofSeconds(Plan.TOTAL_SECONDS - 1800);
+
+        assertThat(plan.expectedTime(distribution, planned.multipliedBy(2))).hasSeconds(800);
+        assertThat(plan.expectedTime(distribution, planned.dividedBy(2))).hasSeconds(400);
+    }
 
     @Test
     void withoutAChangeOnlyTheRequiredSuitesRun() {
