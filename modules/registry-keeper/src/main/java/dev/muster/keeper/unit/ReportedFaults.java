@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What incidents have said about a process that may run on. Immutable. Part of the unit's file.
  *
- * @param memoryIncident the name of the incident of its last memory error that led to no replacement
+ * @param memoryIncident the name of the incident of its last memory error that led to no replacement. A lesser
+ *     error does not displace an exhaustion that may still cause a failure
  * @param unreadySince in epoch milliseconds; null unless a recovery is still to be reported
  */
 record ReportedFaults(

@@ -313,6 +313,23 @@ final class ReplacementTest {
     }
 
     @Test
+    void lesserErrorDisplacesAnExhaustionOnlyAfterTheProcessHasSurvivedIt() {
+        start(JAVA, OVERLAP, "memory: {restarts: 0}");
+        host.error(serving(), HEAP, false);
+        host.run(1);
+        host.error(serving(), STACK, false);
+        host.run(1);
+        List<String> incidents = host.journal.stream().map(Incident::id).toList();
+        assertThat(incidents).hasSize(2).doesNotHaveDuplicates();
+        assertThat("orders." + serving().reported().memoryIncident()).isEqualTo(incidents.get(0));
+
+        host.run(120);
+        host.error(serving(), STACK, false);
+        host.run(1);
+        assertThat("orders." + serving().reported().memoryIncident()).isEqualTo(incidents.get(1));
+    }
+
+    @Test
     void stopByAnOperatorDoesNotWaitForTheBundleOfAHungJvm() {
         start(JAVA, OVERLAP, "memory: {restarts: 0}");
         host.finishesBundles = false;
