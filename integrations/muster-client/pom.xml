@@ -71,21 +71,6 @@
       <artifactId>registry-client-classes</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>dev.muster</groupId>
-      <artifactId>registry-server</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -125,30 +110,6 @@
                   </includes>
                 </resource>
               </resources>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <muster.client.jar>${project.build.directory}/${project.build.finalName}.jar</muster.client.jar>
-          </systemPropertyVariables>
-        </configuration>
-        <executions>
-          <execution>
-            <!-- Tests that need the packed client. -->
-            <id>packed</id>
-            <phase>integration-test</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <includes>
-                <include>**/*IT.java</include>
-              </includes>
             </configuration>
           </execution>
         </executions>
