@@ -117,10 +117,6 @@ record NameList(String file, Supplier<Set<String>> names, BiPredicate<String, Se
     }
 
     /** Returns the recorded names that the current release lacks, each with the rule that it breaks. */
-    List<String> broken(List<String> recorded) {
-        return broken(recorded, names.get());
-    }
-
     List<String> broken(Collection<String> recorded, Set<String> now) {
         return recorded.stream()
                 .filter(name -> !kept.test(name, now))

@@ -39,6 +39,7 @@ import dev.muster.v1.Status;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +51,7 @@ import org.jspecify.annotations.Nullable;
 public final class RegistryInvariants {
     private final RegistryState state;
     private final Settings settings;
+    private final Map<Long, Set<InstanceName>> keysByLease = new HashMap<>();
 
     private RegistryInvariants(RegistryState state) {
         this.state = state;
@@ -174,14 +176,16 @@ public final class RegistryInvariants {
                 "is in maintenance exactly if one covers it",
                 key);
         require(service.tombstone(record.id()) == null, "has no tombstone", key);
-        require(
-                record.lease() == 0 || contains(state.catalog().underLease(record.lease()), key),
-                "is found by its lease",
-                key);
+        require(record.lease() == 0 || underLease(record.lease()).contains(key), "is found by its lease", key);
         require(
                 record.lease() == 0 || state.leases().get(record.lease()) != null || contains(ended(), record.lease()),
                 "its lease exists or has ended",
                 key);
+    }
+
+    private Set<InstanceName> underLease(long lease) {
+        return keysByLease.computeIfAbsent(
+                lease, id -> Set.copyOf(state.catalog().underLease(id)));
     }
 
     private void checkTombstones() {

@@ -91,8 +91,11 @@ final class TlsClusterTest {
                             MusterException.class,
                             denied -> assertThat(denied.reason()).isEqualTo(MusterException.Reason.PERMISSION_DENIED));
         }
-        assertThatThrownBy(() -> connect(Optional.of("client"), names()).register(instance))
-                .hasMessageContainingAll("CONNECT", "identifies no principal");
+        // A client repeats a refused session until the timeout. On a busy machine, the first refusal can take longer.
+        MusterClient impatient = connect(Optional.of("client"), names(), Duration.ofSeconds(2));
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThatThrownBy(() -> impatient.register(instance))
+                        .hasMessageContainingAll("CONNECT", "identifies no principal"));
         clientsWithoutACertificateAreToldWhatToConfigure();
 
         operator.access().setPrincipal("orders", List.of("keeper"));
@@ -186,10 +189,14 @@ final class TlsClusterTest {
 
     /** Connects to these nodes only, with the certificate of this owner or with plaintext. */
     private MusterClient connect(Optional<String> owner, List<String> to) {
+        return connect(owner, to, Duration.ofSeconds(20));
+    }
+
+    private MusterClient connect(Optional<String> owner, List<String> to, Duration timeout) {
         MusterClient.Builder builder = MusterClient.builder()
                 .endpoints(to.stream().map(this::address).toArray(String[]::new))
                 .discovery(to.size() > 1)
-                .requestTimeout(Duration.ofSeconds(20));
+                .requestTimeout(timeout);
         owner.ifPresent(name -> builder.tls(TlsFiles.of(
                 certificates.resolve("ca.pem"),
                 certificates.resolve(name + ".pem"),

@@ -279,10 +279,10 @@ final class DoctorTest {
                                         new DoctorCheck.Named("names", () -> {
                                             throw new IOException("broken");
                                         })),
-                                Duration.ofSeconds(6))
+                                Duration.ofSeconds(2))
                         .stream()
                         .map(Finding::problem))
-                .containsExactly("the check of 'disk' had no result after 6 s", "the check of 'names' failed: broken");
+                .containsExactly("the check of 'disk' had no result after 2 s", "the check of 'names' failed: broken");
     }
 
     private void finds(String problem, String remedy) {
