@@ -119,12 +119,15 @@
     <coverage.agent/>
     <!-- Classes of cluster tests at a time. -->
     <cluster.test.forks>2</cluster.test.forks>
+    <!-- Whether the JVMs that cluster tests start get a ClassArchive. The tests without a tag start too few for that. -->
+    <cluster.test.archive>false</cluster.test.archive>
     <!-- With -Dcluster.tests.skip the cluster tests are compiled only. -->
     <cluster.tests.skip>false</cluster.tests.skip>
     <!-- For temporary files of tests. Many tests spend most of their time in fsync: a folder in memory is much faster. -->
     <test.tmpdir>${java.io.tmpdir}</test.tmpdir>
-    <!-- A JVM with a full heap has to exit: Surefire can otherwise lose its results, and report a success. -->
-    <test.jvm.options>-Xmx768m -XX:+ExitOnOutOfMemoryError -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.io.tmpdir=${test.tmpdir}</test.jvm.options>
+    <!-- A JVM with a full heap has to exit: Surefire can otherwise lose its results, and report a success.
+         With the default MetaspaceSize, class loading causes several full collections in each JVM. -->
+    <test.jvm.options>-Xmx768m -XX:MetaspaceSize=192m -XX:+ExitOnOutOfMemoryError -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.io.tmpdir=${test.tmpdir}</test.jvm.options>
   </properties>
 
   <dependencyManagement>
@@ -794,6 +797,7 @@
       </activation>
       <properties>
         <test.tags>none() | any()</test.tags>
+        <cluster.test.archive>true</cluster.test.archive>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>
     </profile>
@@ -806,6 +810,7 @@
         </property>
       </activation>
       <properties>
+        <cluster.test.archive>true</cluster.test.archive>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>
     </profile>

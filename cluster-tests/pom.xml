@@ -213,6 +213,9 @@
           <!-- Those that share a cluster first, see dev.muster.tests. -->
           <runOrder>alphabetical</runOrder>
           <argLine>${test.jvm.options} @{coverage.agent} -Dmuster.fork=fork-${surefire.forkNumber}</argLine>
+          <systemPropertyVariables>
+            <cluster.test.archive>${cluster.test.archive}</cluster.test.archive>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
     </plugins>

@@ -211,8 +211,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Most other modules wait for this one. The tests share no ports or folders, so two processes can run. -->
-          <forkCount>2</forkCount>
+          <!-- Most other modules wait for this one. The tests share no ports or folders, and wait half of their time. -->
+          <forkCount>3</forkCount>
         </configuration>
       </plugin>
     </plugins>

@@ -34,6 +34,7 @@ final class ClassArchive {
     private static final Logger LOG = LoggerFactory.getLogger(ClassArchive.class);
     private static final Duration TRAINING_TIMEOUT = Duration.ofSeconds(60);
     private static final String NODE = "n1";
+    private static final boolean IS_WANTED = Boolean.parseBoolean(System.getProperty("cluster.test.archive", "true"));
 
     private final String classPath;
     private final List<String> options;
@@ -53,7 +54,8 @@ final class ClassArchive {
         String jarPath = joinPaths(jars);
         String classPath =
                 joinPaths(Stream.concat(jars.stream(), folders.stream()).toList());
-        if (jars.stream().noneMatch(jar -> jar.getFileName().toString().startsWith("registry-server"))) {
+        if (!IS_WANTED
+                || jars.stream().noneMatch(jar -> jar.getFileName().toString().startsWith("registry-server"))) {
             return new ClassArchive(classPath, List.of());
         }
         // Several test JVMs may need the archive at the same time. The lock lets one of them create it.
