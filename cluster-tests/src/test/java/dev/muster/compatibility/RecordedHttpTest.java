@@ -8,11 +8,13 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** HTTP clients of an earlier release work with a node of the current one. */
+@Tag("costly")
 final class RecordedHttpTest {
     private static final String LIST = "http.txt";
 

@@ -9,10 +9,12 @@ import dev.muster.server.testing.MusterTestServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles and runs the examples for Java services. */
+@Tag("costly")
 final class JavaPageTest {
     private final List<String> examples = Document.of("docs/using/java.md").blocks("java");
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 final class EmbeddedNodeTest {
     private static final String FAILOVER = "is dead; this node starts an election";
 
+    @Tag("costly")
     @Test
     void killedLeaderLooksLikeACrashedProcess(TestCluster cluster) {
         Workload writers = cluster.startWriters(2).awaitMore(20);
@@ -30,6 +31,7 @@ final class EmbeddedNodeTest {
         assertThat(leader.data().resolve("clean")).doesNotExist();
     }
 
+    @Tag("costly")
     @Test
     void stoppedNodeRecordsACleanShutdown(TestCluster cluster) {
         TestNode follower = cluster.followers().get(0);
@@ -39,6 +41,7 @@ final class EmbeddedNodeTest {
         assertThat(follower.data().resolve("clean")).exists();
     }
 
+    @Tag("costly")
     @Test
     void eachNodeHasItsOwnLog(TestCluster cluster) {
         for (TestNode node : cluster.nodes()) {
@@ -48,6 +51,7 @@ final class EmbeddedNodeTest {
         }
     }
 
+    @Tag("costly")
     @Test
     void uncaughtExceptionEndsOnlyItsNode(TestCluster cluster) {
         assumeTrue(cluster.isEmbedded());
@@ -82,6 +86,7 @@ final class EmbeddedNodeTest {
         assertThat(alone.kill().code()).isEqualTo(137);
     }
 
+    @Tag("costly")
     @Test
     void embeddedNodeCannotBePaused(TestCluster cluster) {
         assumeTrue(cluster.isEmbedded());

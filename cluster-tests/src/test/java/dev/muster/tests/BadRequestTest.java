@@ -105,6 +105,7 @@ final class BadRequestTest {
         assertThat(cluster.awaitLeader().status().term()).isEqualTo(term);
     }
 
+    @Tag("costly")
     @Test
     void invalidRegistrationsAreRefused(TestCluster cluster) {
         SoftAssertions all = new SoftAssertions();
@@ -120,6 +121,7 @@ final class BadRequestTest {
         all.assertAll();
     }
 
+    @Tag("costly")
     @Test
     void otherInvalidRequestsAreRefused(TestCluster cluster) {
         Change change = Change.newBuilder()
@@ -201,6 +203,7 @@ final class BadRequestTest {
         });
     }
 
+    @Tag("costly")
     @Test
     void malformedMessagesAreRefused(TestCluster cluster) {
         byte[] message = RegisterRequest.newBuilder()
@@ -251,6 +254,7 @@ final class BadRequestTest {
                 .allSatisfy(node -> assertThat(node.logText()).doesNotContain("InvalidProtocolBufferException"));
     }
 
+    @Tag("costly")
     @Test
     void connectionsWithOtherProtocolsAreClosed(TestCluster cluster) {
         TestNode leader = cluster.awaitLeader();
@@ -272,6 +276,7 @@ final class BadRequestTest {
         }
     }
 
+    @Tag("costly")
     @Test
     void streamsThatViolateTheirProtocolAreClosed(TestCluster cluster) {
         ClientHello stranger = ClientHello.newBuilder()

@@ -41,6 +41,7 @@ final class RestrictedAccessTest {
     @RegisterExtension
     final KeeperHost host = new KeeperHost();
 
+    @Tag("costly")
     @Test
     void serviceAndBackupWorkWithTheirRoles() throws Exception {
         try (TestCluster cluster = TestCluster.named("access").embedded(true).start()) {

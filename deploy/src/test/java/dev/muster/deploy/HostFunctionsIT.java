@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The functions that hosts.sh runs on a host, with all paths below a folder. Programs only record their calls. */
 @EnabledOnOs(OS.LINUX)
+@Tag("costly")
 final class HostFunctionsIT {
     private static final Path SHIPPED = Path.of("src/main/dist");
     private static final String SETTINGS = "etc/muster/muster.yaml";

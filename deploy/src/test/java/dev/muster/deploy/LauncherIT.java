@@ -27,6 +27,7 @@ final class LauncherIT {
     @TempDir
     private Path folder;
 
+    @Tag("costly")
     @Test
     void everyProgramGetsItsOwnJarsAndAllOfThemAreThere() throws Exception {
         assertThat(jars(call("status")))
@@ -41,6 +42,7 @@ final class LauncherIT {
                 .doesNotContain("registry-cli", "registry-server", "ratis-server", "slf4j-nop", "picocli");
     }
 
+    @Tag("costly")
     @Test
     void theSchemasOfBothApisAreInTheDistribution() throws IOException {
         assertThat(Files.readString(HOME.resolve("api/openapi.json"))).contains("\"openapi\"", "\"/v1/services\"");
@@ -53,6 +55,7 @@ final class LauncherIT {
         }
     }
 
+    @Tag("costly")
     @Test
     void theFirstWordChoosesTheProgramAndTheRestIsPassedOn() throws Exception {
         assertThat(call("server", "--node", "a b").lines()).endsWith("dev.muster.server.Main", "--node", "a b");
@@ -69,6 +72,7 @@ final class LauncherIT {
         assertThat(call().lines()).endsWith("dev.muster.cli.Main");
     }
 
+    @Tag("costly")
     @Test
     void everyProgramGetsTheOptionsThatSuitIt() throws Exception {
         assertThat(call("server").lines())
@@ -103,6 +107,7 @@ final class LauncherIT {
                 .doesNotContain("muster.terminal");
     }
 
+    @Tag("costly")
     @Test
     void onlyTheDefaultHeapStartsSmall() throws Exception {
         assertThat(call("server").lines()).contains("-Xms40m");
@@ -110,6 +115,7 @@ final class LauncherIT {
                 .noneMatch(option -> option.startsWith("-Xms"));
     }
 
+    @Tag("costly")
     @Test
     void defaultHeapIsAQuarterOfTheMemoryWithinBounds() throws Exception {
         Path jdk = jdk("17");
@@ -129,6 +135,7 @@ final class LauncherIT {
         assertThat(run(jdk, Map.of(), "server").lines()).contains("-Xms40m");
     }
 
+    @Tag("costly")
     @Test
     void commandWithoutMemoryEndsWithOneLine() throws Exception {
         Files.writeString(folder.resolve("large.yaml"), "# comment\n".repeat(3_000_000));
@@ -140,6 +147,7 @@ final class LauncherIT {
         assertThat(result.code()).isEqualTo(1);
     }
 
+    @Tag("costly")
     @Test
     void heapSizesOfTheUserDoNotConflictWithThoseOfTheLauncher() throws Exception {
         String ratio = "-XX:MaxHeapFreeRatio=50";
@@ -155,6 +163,7 @@ final class LauncherIT {
         }
     }
 
+    @Tag("costly")
     @Test
     void itRunsThroughSymbolicLinks() throws Exception {
         Path link = Files.createSymbolicLink(folder.resolve("link"), LAUNCHER);
@@ -165,6 +174,7 @@ final class LauncherIT {
         assertThat(result.lines()).endsWith("dev.muster.cli.Main", "x");
     }
 
+    @Tag("costly")
     @Test
     void lockInAnArgumentFileRefusesAnArgumentThatJavaWouldChange() throws Exception {
         Map<String, String> real = Map.of("JAVA_HOME", System.getProperty("java.home"));
@@ -177,16 +187,19 @@ final class LauncherIT {
         assertThat(result.text()).contains("cannot be passed on unchanged");
     }
 
+    @Tag("costly")
     @Test
     void commandsLearnTheLocaleOfTheCaller() throws Exception {
         assertThat(run(jdk("17"), Map.of("LC_ALL", "C"), "lock").lines()).contains("-Dmuster.locale=C");
     }
 
+    @Tag("costly")
     @Test
     void helpOfTheServerComesFromTheServer() throws Exception {
         assertThat(run(jdk("17"), Map.of(), "help", "server").lines()).endsWith("dev.muster.server.Main", "--help");
     }
 
+    @Tag("costly")
     @Test
     void lettersBeyondAsciiNeedNoLocale() throws Exception {
         Path jdk = jdk("17");
@@ -207,6 +220,7 @@ final class LauncherIT {
         assertThat(HOME.resolve("systemd/muster-server.service")).content().contains("Environment=LANG=C.UTF-8");
     }
 
+    @Tag("costly")
     @Test
     void aColonInTheNameOfItsFolderIsRefusedInWords() throws Exception {
         Path copy = folder.resolve("a:b/bin/muster");
@@ -219,6 +233,7 @@ final class LauncherIT {
         assertThat(result.lines()).singleElement().asString().contains("a:b has a colon in its name");
     }
 
+    @Tag("costly")
     @Test
     void itEndsAsItsProgramEnds() throws Exception {
         Path jdk = jdk("17");
@@ -227,6 +242,7 @@ final class LauncherIT {
         assertThat(run(jdk, Map.of(), "server").code()).isEqualTo(74);
     }
 
+    @Tag("costly")
     @Test
     void signalOfHooksForRenewedCertificatesDoesNotEndANode() throws Exception {
         Path jdk = jdk("17");
@@ -235,6 +251,7 @@ final class LauncherIT {
         assertThat(run(jdk, Map.of(), "server").text()).isEqualTo("runs\n");
     }
 
+    @Tag("costly")
     @Test
     void withoutAJdkItSaysWhatItLookedFor() throws Exception {
         assertThat(run(folder.resolve("none"), Map.of(), "status").text())

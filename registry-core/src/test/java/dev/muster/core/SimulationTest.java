@@ -23,6 +23,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -55,6 +56,7 @@ final class SimulationTest {
 
     private static final int MAX_FURTHER_SEEDS = 20;
 
+    @Tag("costly")
     @Test
     void replicasNeverDiffer() throws Exception {
         long seed = Seeds.of("muster.sim.seed");

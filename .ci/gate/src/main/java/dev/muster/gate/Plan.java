@@ -20,7 +20,7 @@ record Plan(List<Suite> required, List<Suite> chosen, List<Suite> leftOut) {
     static final int TOTAL_SECONDS = 43 * 60;
 
     /** The time of the steps before the suites: checks, linters, {@code ./mvnw verify} and the build. */
-    static final int STEPS_SECONDS = 660;
+    static final int STEPS_SECONDS = 570;
 
     /**
      * A suite that the change calls for.

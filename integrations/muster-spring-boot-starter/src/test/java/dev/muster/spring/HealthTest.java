@@ -45,6 +45,7 @@ final class HealthTest {
     @Import(NamedAutoConfigurations.class)
     static class Application {}
 
+    @Tag("costly")
     @Test
     void anApplicationIsListedWhileItIsHealthy(@TempDir Path folder) throws Exception {
         // The disk of a missing folder is full for Actuator.
@@ -67,6 +68,7 @@ final class HealthTest {
         }
     }
 
+    @Tag("costly")
     @Test
     void theDetailsNameTheOwnKeyspacesWithAProblem() {
         ConfigurableApplicationContext application =
@@ -90,6 +92,7 @@ final class HealthTest {
                 .doesNotContain("keyspace ample", "keyspace foreign"));
     }
 
+    @Tag("costly")
     @Test
     void theLastOfTwoQuickChangesOfTheHealthStays() {
         ApplicationRegistration application =
@@ -106,6 +109,7 @@ final class HealthTest {
         }
     }
 
+    @Tag("costly")
     @Test
     void anApplicationServesOnlyIfBothItsHealthAndItsOperatorSaySo() {
         ApplicationRegistration application =
@@ -154,6 +158,7 @@ final class HealthTest {
                 .doesNotContain("\"problem\""));
     }
 
+    @Tag("costly")
     @Test
     void aRefusedRegistrationIsVisible() {
         ConfigurableApplicationContext application =
@@ -162,6 +167,7 @@ final class HealthTest {
                 assertThat(health(application)).contains("\"registration\":\"REFUSED\"", "\"problem\":\"INVALID"));
     }
 
+    @Tag("costly")
     @Test
     void withoutActuatorTheStartFailsAndNamesTheProperty(CapturedOutput output) {
         assertThatThrownBy(() -> applications.run(

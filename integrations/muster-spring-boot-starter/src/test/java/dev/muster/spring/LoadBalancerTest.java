@@ -98,6 +98,7 @@ final class LoadBalancerTest {
                 .containsOnly("o2");
     }
 
+    @Tag("costly")
     @Test
     void aZoneInTheMetadataAppliesToAnInstanceWithoutAZone() {
         register(ServiceInstance.of("orders", "o1").zone("a").metadata(Map.of("zone", "b")), 1);
@@ -105,6 +106,7 @@ final class LoadBalancerTest {
         assertThat(calls(run("--muster.zone=b"), 4)).containsOnlyKeys("o2");
     }
 
+    @Tag("costly")
     @ParameterizedTest
     @ValueSource(strings = {"reactive", "blocking"})
     void aCanaryGetsNoCallEvenIfAnotherRegistryListsIt(String disabled) {
@@ -132,6 +134,7 @@ final class LoadBalancerTest {
         assertThat(calls(application, 4)).containsOnlyKeys("o2");
     }
 
+    @Tag("costly")
     @Test
     void weightsApplyIfTheApplicationSelectsThem() {
         register(ServiceInstance.of("orders", "o1").weight(100), 1);
@@ -151,6 +154,7 @@ final class LoadBalancerTest {
                 .hasSize(1);
     }
 
+    @Tag("costly")
     @ParameterizedTest
     @ValueSource(strings = {"default", "zone-preference"})
     void instancesInTheZoneOfTheApplicationArePreferred(String chain) {
@@ -173,6 +177,7 @@ final class LoadBalancerTest {
         assertThat(calls(application, 4)).containsOnlyKeys("healthy");
     }
 
+    @Tag("costly")
     @ParameterizedTest
     @ValueSource(strings = {"reactive", "blocking"})
     void anInstanceThatRefusesConnectionsIsLeftOutUnlessItIsTheLast(String disabled) throws IOException {

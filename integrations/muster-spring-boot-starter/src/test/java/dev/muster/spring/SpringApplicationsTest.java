@@ -96,6 +96,7 @@ final class SpringApplicationsTest {
         }
     }
 
+    @Tag("costly")
     @Test
     void applicationsCallEachOtherByName() {
         run("Orders", "--muster.discovery.instance-id=o1", "--muster.zone=b");
@@ -150,6 +151,7 @@ final class SpringApplicationsTest {
         muster.restart();
     }
 
+    @Tag("costly")
     @Test
     void discoveryClientsListTheServices() {
         ConfigurableApplicationContext application = run("orders", "--muster.discovery.metadata.team=sales");
@@ -170,6 +172,7 @@ final class SpringApplicationsTest {
         assertThat(blocking.getInstances("unknown")).isEmpty();
     }
 
+    @Tag("costly")
     @Test
     void theStatusIsChangedAndMeasured() {
         ConfigurableApplicationContext application = run("orders");
@@ -189,6 +192,7 @@ final class SpringApplicationsTest {
         assertThat(self.getPort()).isEqualTo(port(application));
     }
 
+    @Tag("costly")
     @Test
     void instancesCanBeWrittenAsJson() {
         muster.client().register(ServiceInstance.of("payments", "p1").endpoint("http", "127.0.0.1", 80));
@@ -198,6 +202,7 @@ final class SpringApplicationsTest {
                 .contains("\"id\":\"p1\"", "\"host\":\"127.0.0.1\"", "\"status\":\"UP\"");
     }
 
+    @Tag("costly")
     @Test
     void grpcChannelsUseTheClientOfTheNewestApplication() {
         ServiceInstance http = ServiceInstance.of("prices", "p1").endpoint("http", "127.0.0.1", 80);
@@ -225,6 +230,7 @@ final class SpringApplicationsTest {
         }
     }
 
+    @Tag("costly")
     @Test
     void springCloudIsNotNeeded() {
         new ApplicationContextRunner()
@@ -239,6 +245,7 @@ final class SpringApplicationsTest {
         assertThat(all("application")).isEmpty();
     }
 
+    @Tag("costly")
     @Test
     void anApplicationStartsWithoutTheRegistry() {
         ConfigurableApplicationContext application =

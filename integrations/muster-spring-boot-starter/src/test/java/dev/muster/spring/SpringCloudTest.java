@@ -132,6 +132,7 @@ final class SpringCloudTest {
         shared.close();
     }
 
+    @Tag("costly")
     @Test
     void anApplicationUsesAnotherRegistryAsWell() {
         ConfigurableApplicationContext application = applications.run(
@@ -143,6 +144,7 @@ final class SpringCloudTest {
                 .isEqualTo("OUT_OF_SERVICE");
     }
 
+    @Tag("costly")
     @Test
     void outOfServiceMeansDraining() {
         muster.await("shared", 1);
@@ -156,11 +158,13 @@ final class SpringCloudTest {
                 .containsExactly(InstanceStatus.DRAINING);
     }
 
+    @Tag("costly")
     @Test
     void anUnknownStatusIsABadRequest() {
         assertThatThrownBy(() -> setStatus(shared, "ASLEEP")).isInstanceOf(HttpClientErrorException.BadRequest.class);
     }
 
+    @Tag("costly")
     @ParameterizedTest
     @ValueSource(
             strings = {"spring.cloud.discovery.enabled", "spring.cloud.service-registry.auto-registration.enabled"})
@@ -169,6 +173,7 @@ final class SpringCloudTest {
         assertThat(application.getBean(ApplicationRegistration.class).current()).isEmpty();
     }
 
+    @Tag("costly")
     @Test
     void springCloudLearnsOfTheRegistration() {
         Application application = shared.getBean(Application.class);
@@ -189,6 +194,7 @@ final class SpringCloudTest {
         assertThat(discovery.getServices()).contains("new-service");
     }
 
+    @Tag("costly")
     @Test
     void theLastKnownServicesAreListedDuringAnOutage() {
         DiscoveryClient discovery = run().getBean(DiscoveryClient.class);
@@ -203,6 +209,7 @@ final class SpringCloudTest {
                         Stream.generate(discovery::getServices).limit(80).allMatch(names -> names.contains("orders")));
     }
 
+    @Tag("costly")
     @Test
     void theLoadBalancerAsksOtherDiscoveryClientsForOtherServices() {
         assertThat(shared.getBean(LoadBalancerClient.class).choose("legacy").getUri())

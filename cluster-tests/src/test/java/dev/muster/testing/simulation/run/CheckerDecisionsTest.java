@@ -25,12 +25,14 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What checkers decide, one case each, in virtual time. For target 1, beta is the first checker. */
+@Tag("costly")
 final class CheckerDecisionsTest {
     private static final CheckProblem ILL = CheckProblem.http(503);
     /** every + 4 * timeout + 3 s */

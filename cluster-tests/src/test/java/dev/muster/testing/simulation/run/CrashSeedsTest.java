@@ -49,6 +49,7 @@ import org.junit.jupiter.api.Timeout;
 final class CrashSeedsTest {
     private final Set<Suspicion> reached = ConcurrentHashMap.newKeySet();
 
+    @Tag("costly")
     @Test
     void seedsPass() {
         SeededRuns.run(6, scheduler -> new Course(scheduler).run());

@@ -52,6 +52,7 @@ final class MaintenanceSeedsTest {
 
     private final Multiset<String> reached = ConcurrentHashMultiset.create();
 
+    @Tag("costly")
     @Test
     void seedsPass() {
         run(10);

@@ -69,6 +69,7 @@ final class RegularBackupsTest {
         running.join();
     }
 
+    @Tag("costly")
     @Test
     void aBackupIsSavedAndReportedAndTheOldestIsDeleted() throws IOException {
         save("2026-01-01T000000Z");
@@ -93,6 +94,7 @@ final class RegularBackupsTest {
         assertThat(shell.muster.registration.join().closed).isTrue();
     }
 
+    @Tag("costly")
     @Test
     void afterAStartNothingIsSavedBeforeItIsDue() throws IOException {
         Path young = save(name(Instant.now().minusSeconds(3600)));
@@ -104,6 +106,7 @@ final class RegularBackupsTest {
         assertThat(files()).containsExactly(young);
     }
 
+    @Tag("costly")
     @Test
     void aBackupWithATimeInTheFutureDoesNotReplaceTheNewOne() throws IOException {
         Path old = save("2026-01-01T000000Z");
@@ -118,6 +121,7 @@ final class RegularBackupsTest {
     }
 
     /** After a clock was set back, it reaches the time of a backup that is older than those with earlier names. */
+    @Tag("costly")
     @Test
     void onlyANewBackupReplacesOthers() throws IOException {
         Path earlier = save(name(Instant.now().minusSeconds(7200)));
@@ -130,6 +134,7 @@ final class RegularBackupsTest {
     }
 
     /** The same holds on the first day after a restore, which also starts another epoch. */
+    @Tag("costly")
     @Test
     void backupsOfAnotherClusterAreNeitherReportedNorDeleted() throws IOException {
         Path own = save("2026-01-01T000000Z");
@@ -147,6 +152,7 @@ final class RegularBackupsTest {
                 .contains("warning: " + folder + ": 2 backups of another cluster or epoch");
     }
 
+    @Tag("costly")
     @Test
     void aClusterThatReplacesTheFormerOneIsSavedAtOnce() throws IOException {
         run("--keep", "1");
@@ -164,6 +170,7 @@ final class RegularBackupsTest {
         assertThat(next).hasBinaryContent(SampleBackup.bytes(OTHER_EPOCH));
     }
 
+    @Tag("costly")
     @Test
     void aClusterThatCannotBeSavedHasNoGoodBackupOfTheFormerOne() {
         run();
@@ -178,6 +185,7 @@ final class RegularBackupsTest {
         assertThat(metadata(awaitReport(InstanceStatus.DOWN))).doesNotContainKeys("last-good", "revision");
     }
 
+    @Tag("costly")
     @Test
     void theLastGoodBackupIsRegisteredWithoutALease() {
         run();
@@ -196,6 +204,7 @@ final class RegularBackupsTest {
     }
 
     /** Counts rounds instead of seconds: one starts in each interval, and the first one after the damage has to report it. */
+    @Tag("costly")
     @Test
     void damageBetweenTwoRoundsIsReportedByTheNextOne() throws IOException {
         run("--every", "1s");
@@ -210,6 +219,7 @@ final class RegularBackupsTest {
         assertThat(metadata(reports.get(before + 1)).get("problem")).contains("not a complete backup");
     }
 
+    @Tag("costly")
     @Test
     void theNextBackupIsSavedAfterTheInterval() {
         run("--every", "1s");
@@ -221,6 +231,7 @@ final class RegularBackupsTest {
                         >= 2);
     }
 
+    @Tag("costly")
     @Test
     void aBackupThatWasDamagedLaterIsReportedUntilItIsRemoved() throws IOException {
         save("2025-12-31T000000Z");
@@ -240,6 +251,7 @@ final class RegularBackupsTest {
         await().atMost(LONGEST_WAIT).until(() -> files().size() == 1);
     }
 
+    @Tag("costly")
     @Test
     void aMissingPermissionIsReportedUntilItIsGranted() {
         shell.muster.refusal = FakeMuster.refused(Reason.PERMISSION_DENIED, "backup lacks the permission BACKUP");
@@ -253,6 +265,7 @@ final class RegularBackupsTest {
         awaitReport(InstanceStatus.UP);
     }
 
+    @Tag("costly")
     @Test
     void aFolderThatIsNotMountedIsReportedUntilItIs() throws IOException {
         Files.delete(folder);
@@ -306,6 +319,7 @@ final class RegularBackupsTest {
         }
     }
 
+    @Tag("costly")
     @Test
     void aProgramThatFailsIsReportedAndGetsTheBackupAgain() throws IOException {
         Path program = program("[ -e " + root + "/mounted ] || exit 9; cp \"$1\" " + root + "/mounted");
@@ -323,6 +337,7 @@ final class RegularBackupsTest {
         assertThat(files()).hasSize(1);
     }
 
+    @Tag("costly")
     @Test
     void aProgramThatHangsIsKilledAndReported() throws IOException {
         run("--every", "1s", "--then", program("sleep 1000").toString());
@@ -330,6 +345,7 @@ final class RegularBackupsTest {
         assertThat(metadata(firstReport()).get("problem")).contains("killed", "1.0s");
     }
 
+    @Tag("costly")
     @Test
     void aDiskThatHangsIsReportedUntilItContinues() {
         shell.muster.disk = new CompletableFuture<>();
@@ -356,6 +372,7 @@ final class RegularBackupsTest {
         awaitReport(InstanceStatus.UP);
     }
 
+    @Tag("costly")
     @Test
     void whatAKilledProcessHasLeftIsDeleted() throws IOException {
         Files.createDirectory(folder.resolve(".muster-trial-restore"));
@@ -367,6 +384,7 @@ final class RegularBackupsTest {
         assertThat(files()).singleElement().asString().endsWith("Z.backup");
     }
 
+    @Tag("costly")
     @Test
     void anotherProcessForTheSameFolderReplacesThisOne() {
         run();
@@ -378,6 +396,7 @@ final class RegularBackupsTest {
         assertThat(running.join().messages()).contains("another 'muster backup run'");
     }
 
+    @Tag("costly")
     @Test
     void invalidOptionsAreRefusedAtOnce() {
         for (List<String> options :
