@@ -17,6 +17,8 @@
     <maven.deploy.skip>false</maven.deploy.skip>
     <!-- registry-client-classes compiles the sources. They are named here for the jars of sources and Javadoc. -->
     <maven.main.skip>true</maven.main.skip>
+    <!-- PackedClientIT in muster-testing tests the jar. -->
+    <maven.test.skip>true</maven.test.skip>
     <!-- Otherwise a second build would shade the shaded jar of the first. -->
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
     <client.folder>${project.basedir}/../../registry-client</client.folder>
