@@ -111,7 +111,7 @@ final class DiagnosticsTest {
         try (ChildJvm child = ChildJvm.start(ChildJvm.jdks().get(0), temporary, ChildJvm.WATCHED)) {
             AttachedJvm jvm = new AttachedJvm(new Processes(), child.process());
             jvm.run("VM.version", Duration.ofSeconds(20));
-            child.signal("STOP");
+            child.pause();
             JvmConsole hasty = (command, bound, out) -> jvm.run(command, Duration.ofMillis(200), out);
             DiagnosedProcess target = target(child.process().pid(), hasty, Optional.of(child.log()));
             List<Part> parts = diagnostics.collect(folder, target, PLENTY);

@@ -21,7 +21,7 @@ final class AttachedJvmTest {
         try (ChildJvm child = ChildJvm.start(ChildJvm.jdks().get(0), folder, ChildJvm.WATCHED)) {
             AttachedJvm jvm = new AttachedJvm(new Processes(), child.process());
             String version = jvm.run("VM.version", TIMEOUT);
-            child.signal("STOP");
+            child.pause();
             for (int i = 0; i < 10; i++) {
                 assertThatThrownBy(() -> jvm.run("VM.version", Duration.ofMillis(20)))
                         .hasMessageContaining("did not answer in time");

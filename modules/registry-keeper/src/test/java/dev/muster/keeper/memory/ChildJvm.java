@@ -156,6 +156,23 @@ public final class ChildJvm implements AutoCloseable {
         TestSignals.send(name, process.pid());
     }
 
+    /** Suspends the JVM, and waits for all its threads: each one stops only when it next gets a processor. */
+    public void pause() {
+        signal("STOP");
+        await().ignoreExceptionsInstanceOf(IOException.class).until(this::isPaused);
+    }
+
+    private boolean isPaused() throws IOException {
+        try (Stream<Path> threads = Files.list(Path.of("/proc/" + process.pid() + "/task"))) {
+            for (Path thread : threads.toList()) {
+                if (!Files.readString(thread.resolve("status")).contains("State:\tT")) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
     @Override
     public void close() {
         process.destroyForcibly();

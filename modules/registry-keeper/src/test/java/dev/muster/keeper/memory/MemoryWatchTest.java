@@ -173,7 +173,7 @@ final class MemoryWatchTest {
         try (ChildJvm child = ChildJvm.start(jdks().get(0), folder, ChildJvm.WATCHED);
                 MemoryWatch watch = watch(child, WatchMark.NONE)) {
             awaitAnswer(watch);
-            child.signal("STOP");
+            child.pause();
             assertThat(watch.examineHang().errors()).isEmpty();
             child.signal("CONT");
             awaitAnswer(watch);
