@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The JVM's ring buffer of the most recent exceptions that the JVM itself threw. Parses the output of {@code VM.events
@@ -58,6 +59,17 @@ final class ExceptionRing {
                 .map(ExceptionRing::parseEntry)
                 .flatMap(Optional::stream)
                 .toList();
+    }
+
+    /** The same without stack overflows. */
+    Stream<Entry> outOfMemoryErrorsSince(ExceptionRing earlier) {
+        return memoryErrorsSince(earlier).stream().filter(entry -> entry.kind() != MemoryErrorKind.STACK);
+    }
+
+    /** This snapshot, and the first {@code count} OutOfMemoryErrors that only the later one has. */
+    ExceptionRing extendedBy(ExceptionRing later, long count) {
+        Stream<String> added = later.outOfMemoryErrorsSince(this).limit(count).map(Entry::text);
+        return new ExceptionRing(Stream.concat(entries.stream(), added).toList());
     }
 
     /** Whether entries may have been overwritten between the earlier snapshot and this one. */

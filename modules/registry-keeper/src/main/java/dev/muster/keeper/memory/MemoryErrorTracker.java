@@ -60,6 +60,13 @@ final class MemoryErrorTracker {
         return findings;
     }
 
+    /** The number of new OutOfMemoryErrors that the counters have and the ring buffer lacks. Their kind is uncertain. */
+    long missingEntries(ExceptionRing ring, ErrorCounts counts) {
+        ErrorCounts increase = counts.since(reported);
+        long shown = ring.outOfMemoryErrorsSince(lastRing).count();
+        return Math.max(0, increase.heap() + increase.metaspace() + increase.classSpace() - shown);
+    }
+
     /** The errors that the ring buffer shows since the last {@link #update}, for a JVM whose counters are late. */
     List<Finding> preview(ExceptionRing ring) {
         Map<MemoryErrorKind, Finding> byKind = new LinkedHashMap<>();

@@ -72,7 +72,7 @@ final class MemoryProbe {
      * @throws AttachException if the JVM did not respond; a later poll returns the errors of this period
      */
     Answer poll() throws IOException {
-        ExceptionRing ring = ExceptionRing.parse(jvm.run(RING, COMMAND_TIMEOUT));
+        ExceptionRing ring = readRing();
         if (!tracker.isCounterReadNeeded(ring) && !isDue(countersReadNanos, COUNTERS_PERIOD)) {
             return new Answer(List.of(), Optional.of(tracker.reported()));
         }
@@ -90,8 +90,24 @@ final class MemoryProbe {
         }
         countersReadNanos = Optional.of(nanoClock.getAsLong());
         started = started(info);
-        List<Finding> findings = tracker.update(ring, ErrorCounts.parse(info));
+        ErrorCounts counts = ErrorCounts.parse(info);
+        List<Finding> findings = tracker.update(completed(ring, counts), counts);
         return new Answer(findings.stream().map(this::thrown).toList(), Optional.of(tracker.reported()));
+    }
+
+    private ExceptionRing readRing() throws IOException {
+        return ExceptionRing.parse(jvm.run(RING, COMMAND_TIMEOUT));
+    }
+
+    /** Adds the errors that were thrown between the reads of ring buffer and counters, which would pass for a full heap. */
+    private ExceptionRing completed(ExceptionRing ring, ErrorCounts counts) {
+        long missing = tracker.missingEntries(ring, counts);
+        try {
+            return missing == 0 ? ring : ring.extendedBy(readRing(), missing);
+        } catch (IOException e) {
+            // The JVM may never answer again, so the counters alone decide.
+            return ring;
+        }
     }
 
     /** The start time of the JVM's own clock. The kernel's start time is only precise to a second. */

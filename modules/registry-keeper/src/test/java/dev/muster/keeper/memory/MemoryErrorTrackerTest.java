@@ -126,6 +126,20 @@ final class MemoryErrorTrackerTest {
     }
 
     @Test
+    void laterRingExplainsCountedErrorsAndLeavesNewerOnesToTheNextUpdate() {
+        ExceptionRing first = ring(STACK_17);
+        ErrorCounts counts = new ErrorCounts(1, 0, 0, 1);
+        ExceptionRing later = ring(STACK_17, ARRAY_17, THREADS_25);
+
+        assertThat(tracker.update(first.extendedBy(later, tracker.missingEntries(first, counts)), counts))
+                .extracting(Finding::kind)
+                .containsExactly(ARRAY_SIZE, STACK);
+        assertThat(tracker.update(later, new ErrorCounts(2, 0, 0, 1)))
+                .extracting(Finding::kind)
+                .containsExactly(THREADS);
+    }
+
+    @Test
     void compressedClassSpaceIsToldApartByItsCounter() {
         assertThat(tracker.update(ring(METASPACE_25), new ErrorCounts(0, 0, 1, 0)))
                 .extracting(Finding::kind)
