@@ -286,9 +286,8 @@ leader() {
   echo "$found"
 }
 
-command=${1:-} number=''
-[[ $command == --help || $command == -h ]] && { usage; exit; }
-shift || true
+[[ ${1:-} == --help || ${1:-} == -h ]] && { usage; exit; }
+command='' number=''
 while (($# > 0)); do
   case $1 in
     --dir) dir=$(readlink -m -- "${2:?}"); shift ;;
@@ -298,7 +297,10 @@ while (($# > 0)); do
     --secure) secure=secure ;;
     --checker) checker=yes ;;
     [1-9]) number=$1 ;;
-    *) usage >&2; code=3 fail "$1: unknown argument" ;;
+    *)
+      if [[ -n $command || $1 == -* ]]; then usage >&2; code=3 fail "$1: unknown argument"; fi
+      command=$1
+      ;;
   esac
   shift
 done

@@ -106,6 +106,20 @@ final class ClusterScriptIT {
         assertThat(pid(2)).isNotEqualTo(before);
     }
 
+    /** The quick start suggests an alias that ends with this option. */
+    @Test
+    void optionsMayPrecedeTheCommand() throws Exception {
+        up();
+        String dir = folder.resolve("target/cluster").toString();
+
+        assertThat(cluster("--dir", dir, "leader").lines()).containsExactly("2");
+        assertThat(cluster("--dir", dir, "kill", "2").code()).isZero();
+        assertThat(runs(2)).isFalse();
+        assertThat(cluster("--dir", "other", "down").text()).contains("no cluster in");
+        assertThat(cluster("--dir", dir, "status", "down").text()).contains("down: unknown argument");
+        assertThat(runs(1)).isTrue();
+    }
+
     @Test
     void aPausedNodeStopsInItsTracksUntilItIsResumed() throws Exception {
         up();
