@@ -3,7 +3,7 @@
 # Checks that the tests detect planted bugs. Applies each patch in mutants/ to a copy of the sources of HEAD. A patch
 # removes one safeguard and names a test. That test has to pass without the patch, and to fail with it. If the patch has
 # a line "failure: TEXT", the report of the failure has to contain that text. A line "options: -DNAME=VALUE"
-# shortens a slow test.
+# shortens a slow test, or builds the distribution for a test that reads it.
 #   cluster-tests/mutants.sh                  tests all patches
 #   cluster-tests/mutants.sh no-watchdog ...  tests only these patches
 set -eu
