@@ -27,7 +27,7 @@ final class HealthyNodeTest {
     private Path folder;
 
     @Test
-    @Tag("costly")
+    @Tag("integration")
     void doctorFindsNothingOnceABackupIsRegistered(TestCluster cluster) throws IOException {
         TestNode node = cluster.node(1);
         String config = writeConfiguration(node);
@@ -49,7 +49,7 @@ final class HealthyNodeTest {
 
     /** The command finds the log through the process of the node. */
     @Test
-    @Tag("long")
+    @Tag("system")
     @ClusterTest(nodes = 1, tls = Tls.REQUIRED, settings = "disk.reserve=1MiB")
     void reportContainsTheNode(TestCluster cluster) throws IOException {
         TestNode node = cluster.node(1);

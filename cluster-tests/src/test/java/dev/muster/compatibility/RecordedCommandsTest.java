@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Command lines of earlier releases keep their exit codes, their {@code simple} output and their JSON fields. */
 @Timeout(240)
-@Tag("long")
+@Tag("system")
 final class RecordedCommandsTest {
     static Stream<Arguments> recordings() {
         return Release.all()

@@ -38,7 +38,7 @@ final class RecordedEdgesTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    @Tag("costly")
+    @Tag("integration")
     void bridgesAnswerAsBefore(Release release) throws IOException, InterruptedException, NamingException {
         Path files = release.unpack(NODE, folder);
         try (OpenedNode node =
@@ -51,7 +51,7 @@ final class RecordedEdgesTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    @Tag("costly")
+    @Tag("integration")
     void lockStaysHeldAndItsNextHolderGetsAHigherToken(Release release) throws IOException, InterruptedException {
         Path files = release.unpack(NODE, folder);
         long recordedToken =
@@ -75,7 +75,7 @@ final class RecordedEdgesTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    @Tag("long")
+    @Tag("system")
     void regularBackupsContinueInTheirFolder(Release release) throws IOException, InterruptedException {
         Path files = release.unpack(NODE, folder);
         List<Path> recorded = backups(files);
@@ -91,7 +91,7 @@ final class RecordedEdgesTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    @Tag("long")
+    @Tag("system")
     void promotedFolderStaysClosedAndItsBackupFoundsTheCluster(Release release)
             throws IOException, InterruptedException {
         Path files = release.unpack(STANDBY, folder);
@@ -111,7 +111,7 @@ final class RecordedEdgesTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    @Tag("costly")
+    @Tag("integration")
     void followedFolderCanBePromoted(Release release) throws IOException {
         try (PortBlock unused = PortBlock.reserve(1)) {
             Answers answers = Answers.of("127.0.0.1:" + unused.port(0), release.unpack(STANDBY, folder));

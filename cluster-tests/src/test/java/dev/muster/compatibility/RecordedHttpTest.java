@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** HTTP clients of an earlier release work with a node of the current one. */
-@Tag("costly")
+@Tag("integration")
 final class RecordedHttpTest {
     private static final String LIST = "http.txt";
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Programs for the Python client of an earlier release find its names in the current one. */
-@Tag("long")
+@Tag("system")
 final class RecordedPythonTest {
     private static final String LIST = "python.txt";
 

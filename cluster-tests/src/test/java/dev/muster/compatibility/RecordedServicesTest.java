@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Service files, checks, sites, the lock service and clients of Consul continue with the data that an earlier release has left. */
 @Timeout(180)
-@Tag("long")
+@Tag("system")
 final class RecordedServicesTest {
     private static final String NODE = "node-services";
     private static final String[] CONSUL = {"--consul=on", "--consul.registration=on"};

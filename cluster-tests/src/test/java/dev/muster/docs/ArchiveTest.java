@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the console examples of the documents as they stand, except for the ports, in an unpacked archive with only a JRE. */
-@Tag("long")
+@Tag("system")
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 final class ArchiveTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);

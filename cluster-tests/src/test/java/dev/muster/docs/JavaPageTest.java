@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles and runs the examples for Java services. */
-@Tag("costly")
+@Tag("integration")
 final class JavaPageTest {
     private final List<String> examples = Document.of("docs/using/java.md").blocks("java");
 

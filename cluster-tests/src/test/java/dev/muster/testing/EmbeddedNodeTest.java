@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 final class EmbeddedNodeTest {
     private static final String FAILOVER = "is dead; this node starts an election";
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void killedLeaderLooksLikeACrashedProcess(TestCluster cluster) {
         Workload writers = cluster.startWriters(2).awaitMore(20);
@@ -31,7 +31,7 @@ final class EmbeddedNodeTest {
         assertThat(leader.data().resolve("clean")).doesNotExist();
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void stoppedNodeRecordsACleanShutdown(TestCluster cluster) {
         TestNode follower = cluster.followers().get(0);
@@ -41,7 +41,7 @@ final class EmbeddedNodeTest {
         assertThat(follower.data().resolve("clean")).exists();
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void eachNodeHasItsOwnLog(TestCluster cluster) {
         for (TestNode node : cluster.nodes()) {
@@ -51,7 +51,7 @@ final class EmbeddedNodeTest {
         }
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void uncaughtExceptionEndsOnlyItsNode(TestCluster cluster) {
         assumeTrue(cluster.isEmbedded());
@@ -75,7 +75,7 @@ final class EmbeddedNodeTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void nodeThatWaitsForItsPeersCanBeKilled(TestCluster cluster) {
         cluster.destroy();
         TestNode alone = cluster.node(1);
@@ -86,7 +86,7 @@ final class EmbeddedNodeTest {
         assertThat(alone.kill().code()).isEqualTo(137);
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void embeddedNodeCannotBePaused(TestCluster cluster) {
         assumeTrue(cluster.isEmbedded());

@@ -105,7 +105,7 @@ final class BadRequestTest {
         assertThat(cluster.awaitLeader().status().term()).isEqualTo(term);
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void invalidRegistrationsAreRefused(TestCluster cluster) {
         SoftAssertions all = new SoftAssertions();
@@ -121,7 +121,7 @@ final class BadRequestTest {
         all.assertAll();
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void otherInvalidRequestsAreRefused(TestCluster cluster) {
         Change change = Change.newBuilder()
@@ -183,7 +183,7 @@ final class BadRequestTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void oversizedMessagesAreRefused(TestCluster cluster) {
         Instance huge = valid().putMetadata("k", "v".repeat(65 << 20)).build();
         Instance large = valid().putMetadata("k", "v".repeat(100 << 10)).build();
@@ -203,7 +203,7 @@ final class BadRequestTest {
         });
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void malformedMessagesAreRefused(TestCluster cluster) {
         byte[] message = RegisterRequest.newBuilder()
@@ -254,7 +254,7 @@ final class BadRequestTest {
                 .allSatisfy(node -> assertThat(node.logText()).doesNotContain("InvalidProtocolBufferException"));
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void connectionsWithOtherProtocolsAreClosed(TestCluster cluster) {
         TestNode leader = cluster.awaitLeader();
@@ -276,7 +276,7 @@ final class BadRequestTest {
         }
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void streamsThatViolateTheirProtocolAreClosed(TestCluster cluster) {
         ClientHello stranger = ClientHello.newBuilder()
@@ -319,7 +319,7 @@ final class BadRequestTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void clusterServesOtherClientsDuringInvalidRequests(TestCluster cluster) {
         Workload writers = cluster.startWriters(1).awaitMore(20);
         invalidRegistrationsAreRefused(cluster);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Nodes that serve clients but have broken or lossy connections to each other. */
 @ClusterTest(embedded = true, badNetwork = true)
-@Tag("long")
+@Tag("system")
 final class BrokenLinkTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
 

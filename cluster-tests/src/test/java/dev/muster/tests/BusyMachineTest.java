@@ -24,14 +24,15 @@ final class BusyMachineTest {
     private static final int BUSY_THREADS = 4;
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
+    @Tag("timed")
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void leaderStaysLeaderForMinutesOnABusyHost(TestCluster cluster) {
         assertTermIsStable(cluster, Duration.ofSeconds(Integer.getInteger("busy.seconds", 600)));
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void leaderStaysLeaderOnABusyHost(TestCluster cluster) {
         assertTermIsStable(cluster, Duration.ofSeconds(5));
     }

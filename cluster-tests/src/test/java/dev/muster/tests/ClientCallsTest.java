@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls all methods of the client API with null arguments, and while the client and the registry are closed. */
-@Tag("costly")
+@Tag("integration")
 final class ClientCallsTest {
     private static final int THREADS = 4;
     private static final int CALLS = 400;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Data folders that have lost or changed durable data. */
 @ClusterTest
-@Tag("long")
+@Tag("system")
 final class DamagedDiskTest {
     private static final int DATA_UNUSABLE = 77;
     private static final int SET_ASIDE = 79;

@@ -51,7 +51,8 @@ import org.slf4j.LoggerFactory;
  * <p>The leader can repair this node and so hide an error. {@code DamagedFolderTest} covers that, but has neither a
  * process nor event files.
  */
-@Tag("slow")
+@Tag("nightly")
+@Tag("timed")
 @ClusterTest(
         settings = {"snapshot.entries=500", "log.segment=64KiB", "log.keep-bytes=256KiB", "events.keep-bytes=4MiB"})
 @Timeout(value = 2, unit = TimeUnit.HOURS)

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 
 /** A node whose state differs from the state of the other nodes, although all checksums on its disk are correct. */
 @ClusterTest
-@Tag("long")
+@Tag("system")
 final class DivergedNodeTest {
     private static final int SET_ASIDE = 79;
 

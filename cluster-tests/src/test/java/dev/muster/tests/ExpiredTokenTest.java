@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /** The token of a running service expires, and an operator gives it another one. */
 @Timeout(180)
-@Tag("long")
+@Tag("system")
 final class ExpiredTokenTest {
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(60);
     private static final String EXPIRED = "the token short of principal orders has expired";

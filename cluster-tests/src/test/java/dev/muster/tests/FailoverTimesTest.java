@@ -39,13 +39,15 @@ final class FailoverTimesTest {
     private static final Duration LOCK_TTL = Duration.ofSeconds(5);
 
     @Test
+    @Tag("integration")
     @Timed
     void killedLeaderIsReplacedWithinTwoSecondsAndALockSurvives(TestCluster cluster) {
         assertFailovers(cluster, 3);
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
+    @Tag("timed")
     @ExtendWith(QuietMachine.class)
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void eachOfTwentyKilledLeadersIsReplacedWithinTwoSeconds(TestCluster cluster) {
@@ -53,6 +55,7 @@ final class FailoverTimesTest {
     }
 
     @Test
+    @Tag("integration")
     @Timed
     void stoppedLeaderAndFollowerExitWithinTwoSecondsAndWritesContinue(TestCluster cluster) {
         Workload writers = cluster.startWriters(4).awaitMore(100);
@@ -62,6 +65,7 @@ final class FailoverTimesTest {
     }
 
     @Test
+    @Tag("integration")
     @Timed
     void leaderIsolatedUnderSteadyWritesStepsDownWithinTwoSeconds(TestCluster cluster) {
         cluster.startSteadyWrites(200).awaitMore(200);
@@ -70,6 +74,7 @@ final class FailoverTimesTest {
     }
 
     @Test
+    @Tag("integration")
     @Timed
     void idleIsolatedLeaderStepsDownWithinTwoSeconds(TestCluster cluster) {
         assertStepsDownInTime(cluster);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** A node that may open few files. */
 @ClusterTest(nodes = 1)
-@Tag("long")
+@Tag("system")
 final class FileDescriptorsTest {
     private static final int HTTP_PORT_OFFSET = 2;
     private static final int DNS_PORT_OFFSET = 3;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Uses the HTTP port with curl, as scripts do. */
 @ClusterTest(embedded = true)
-@Tag("long")
+@Tag("system")
 final class HttpTest {
     private static final String INSTANCE = "{\"lease\":%d,\"endpoints\":[{\"name\":\"http\",\"protocol\":\"http\","
             + "\"host\":\"10.0.0.1\",\"port\":80}]}";

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Clients with one configured endpoint each, while the node at that endpoint is down. */
 @ClusterTest(embedded = true)
-@Tag("long")
+@Tag("system")
 final class KilledEndpointTest {
     private static final String SERVICE = "one-endpoint";
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** A follower that was down while the other nodes retained their logs. It needs no snapshot. */
 @ClusterTest
-@Tag("long")
+@Tag("integration")
 final class KilledFollowerTest {
     @Test
     void killedFollowerCatchesUpFromTheLog(TestCluster cluster) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 final class KilledLeaderTest {
 
     @Test
-    @Tag("costly")
+    @Tag("integration")
     void killedLeaderIsReplacedAndNoRegistrationIsLost(TestCluster cluster) {
         Workload writers = cluster.startWriters(4).awaitMore(100);
 
@@ -40,7 +40,7 @@ final class KilledLeaderTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("integration")
     void noLeaseThatIsKeptAliveExpiresWhenTheLeaderIsKilledAgainAndAgain(TestCluster cluster) {
         String service = "kept-alive";
         Duration ttl = Duration.ofSeconds(3);

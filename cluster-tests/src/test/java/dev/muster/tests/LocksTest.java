@@ -143,7 +143,7 @@ final class LocksTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void keptLockOutlivesItsClientAndEndsInTime() {
         MusterLock held = first.lock("jobs", Duration.ZERO);
         long token = held.token();
@@ -160,6 +160,7 @@ final class LocksTest {
     }
 
     @Test
+    @Tag("integration")
     @Timed
     void oneOfTwoWaitingClientsSoonHasAReleasedLock() {
         List<Duration> times = new ArrayList<>();
@@ -214,7 +215,7 @@ final class LocksTest {
 
     /** If all of them tried at once, there would be hundreds of leases. */
     @Test
-    @Tag("long")
+    @Tag("system")
     void fewOfManyWatchingClientsTryWhenALockIsReleased() {
         try (MusterClient watching =
                 OldLockClients.connect("watching", List.of(registry.endpoint()), SOON, Optional.empty())) {
@@ -264,7 +265,7 @@ final class LocksTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void leaderWhoseLockIsTakenAwayIsToldAndTakesPartAgain() {
         Queue<String> events = new ConcurrentLinkedQueue<>();
         Election leader = first.elect("billing", candidate("first", events));

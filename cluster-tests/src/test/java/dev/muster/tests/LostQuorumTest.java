@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** A majority of the nodes, or all nodes, are killed at the same time. */
 @ClusterTest
 final class LostQuorumTest {
-    @Tag("long")
+    @Tag("system")
     @Test
     void withoutAQuorumOnlyLocalReadsSucceed(TestCluster cluster) {
         MusterClient client = cluster.client(builder -> builder.requestTimeout(Duration.ofSeconds(2)));
@@ -73,7 +73,7 @@ final class LostQuorumTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void allNodesKilledAtOnceLoseNoAcknowledgedWrite(TestCluster cluster) {
         Workload writers = cluster.startWriters(4).awaitMore(300);
         cluster.nodes().parallelStream().forEach(TestNode::kill);
@@ -82,7 +82,7 @@ final class LostQuorumTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void idleNodesKilledAtOnceRecoverTheirEpochAndRevision(TestCluster cluster) {
         Workload writers = cluster.startWriters(2).awaitMore(100);
         writers.stop();

@@ -59,7 +59,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("long")
+@Tag("system")
 @ExtendWith(ProcessLock.class)
 final class MalformedInputTest {
     private static final byte[] PEER_GREETING = "MUSTER-1".getBytes(StandardCharsets.US_ASCII);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An operator and a client at a cluster whose quota is full. */
-@Tag("long")
+@Tag("system")
 final class MemoryQuotaTest {
     private static final int INVALID = 3;
 

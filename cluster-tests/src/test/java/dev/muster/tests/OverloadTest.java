@@ -23,7 +23,7 @@ final class OverloadTest {
     private static final int WRITES = 100;
 
     @Test
-    @Tag("costly")
+    @Tag("integration")
     void anOverloadIsSlowedDownAndLosesNeitherWritesNorLeases(TestCluster cluster) {
         MusterClient observer = cluster.client();
         try (MusterClient busy = cluster.client(

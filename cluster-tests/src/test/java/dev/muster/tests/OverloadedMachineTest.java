@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Three nodes that all get a fifth of the time. With the configured election timeouts no leader would stay. */
-@Tag("long")
+@Tag("nightly")
 @Timeout(240)
 @ExtendWith(ProcessLock.class)
 final class OverloadedMachineTest {

@@ -30,7 +30,7 @@ final class ReadinessTest {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static final String TARGETS = "/v1/prometheus/services";
 
-    @Tag("long")
+    @Tag("system")
     @Test
     @ClusterTest(embedded = true, badNetwork = true, settings = "election.timeout=500ms")
     void followerWhoseRaftPortIsBlockedIsNotReadyUntilItHasCaughtUp(TestCluster cluster) {
@@ -49,7 +49,7 @@ final class ReadinessTest {
     }
 
     @Test
-    @Tag("costly")
+    @Tag("integration")
     void restartedFollowerIsReadyOnlyAfterItHasAppliedAllCommittedEntries(TestCluster cluster) {
         Workload writers = cluster.startWriters(8).awaitMore(200);
         TestNode follower = cluster.followers().get(0);
@@ -69,7 +69,7 @@ final class ReadinessTest {
         assertThat(first.appliedIndex()).isGreaterThanOrEqualTo(committed);
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     @ClusterTest
     void discoveryIsAnsweredFromTheMomentWhenANodeHasCaughtUp(TestCluster cluster) throws Exception {

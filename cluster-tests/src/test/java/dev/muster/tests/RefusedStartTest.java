@@ -71,7 +71,7 @@ final class RefusedStartTest {
         assertRefused(start(cluster, "foreign-peers", arguments), 76, "elsewhere");
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void unknownSettingIsRefusedWithTheMostSimilarOne(@TempDir Path folder) {
         JavaChild process = JavaChild.start(

@@ -24,7 +24,7 @@ final class RefusedWritesTest {
     private static final int REFUSED = 10_000;
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void refusedWritesDoNotBlockLaterWrites(TestCluster cluster) {
         MusterClient client = cluster.client();
         Change invalid = Change.register(ServiceInstance.of("web", "w0"));

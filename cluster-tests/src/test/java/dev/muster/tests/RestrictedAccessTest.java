@@ -41,7 +41,7 @@ final class RestrictedAccessTest {
     @RegisterExtension
     final KeeperHost host = new KeeperHost();
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void serviceAndBackupWorkWithTheirRoles() throws Exception {
         try (TestCluster cluster = TestCluster.named("access").embedded(true).start()) {
@@ -72,7 +72,7 @@ final class RestrictedAccessTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void keeperWorksWithItsRole() throws Exception {
         try (TestCluster cluster =
                 TestCluster.named("keeper-access").embedded(true).start()) {

@@ -39,7 +39,7 @@ final class SlowClientsTest {
     private static final int ROUNDS = 9;
 
     @Test
-    @Tag("long")
+    @Tag("system")
     @Timeout(value = 3, unit = TimeUnit.MINUTES)
     void idleSocketsAndASlowWatcherDoNotBlockOtherClients(TestCluster cluster) {
         Workload writers = cluster.startWriters(2).awaitMore(50);
@@ -57,7 +57,8 @@ final class SlowClientsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
+    @Tag("timed")
     @ExtendWith(QuietMachine.class)
     @Timeout(value = 3, unit = TimeUnit.MINUTES)
     void idleSocketsAndASlowWatcherHardlyDelayOtherClients(TestCluster cluster) {

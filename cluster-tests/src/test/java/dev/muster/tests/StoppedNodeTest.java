@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 final class StoppedNodeTest {
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void stoppedLeaderExitsWithZeroAndAnotherNodeLeads(TestCluster cluster) {
         Workload writers = cluster.startWriters(4).awaitMore(100);
         TestNode leader = cluster.awaitLeader();
@@ -30,7 +30,7 @@ final class StoppedNodeTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void everyNodeRestartedInTurnExitsWithZeroAndNoWriteIsRefused(TestCluster cluster) {
         Workload writers = cluster.startWriters(4).awaitMore(50);
         for (TestNode node : cluster.nodes()) {
@@ -44,7 +44,7 @@ final class StoppedNodeTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void stoppedAndRestartedClusterLosesNoWrite(TestCluster cluster) {
         Workload writers = cluster.startWriters(2).awaitMore(100);
         writers.stop();

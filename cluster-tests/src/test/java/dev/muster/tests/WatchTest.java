@@ -47,7 +47,7 @@ final class WatchTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     @ClusterTest
     void viewsOfAPausedNodeContinueAtOtherNodes(TestCluster cluster) {
         Workload writers = cluster.startWriters(2).awaitMore(20);
@@ -63,7 +63,7 @@ final class WatchTest {
         views.forEach(view -> view.assertComplete(cluster.client()));
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void tenThousandViewsOfOneClientAreUpdated(TestCluster cluster) {
         MusterClient client = cluster.client();

@@ -32,7 +32,7 @@ final class ArchiveIT {
     private Path distribution = BUILT;
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void programsTakeTheirClassesFromTheArchiveOnceItIsMade() throws Exception {
         makeArchivesIn(folder.resolve("muster"));
         assertThat(classesOfTheCli()).contains("picocli.CommandLine source: shared objects file");
@@ -50,7 +50,7 @@ final class ArchiveIT {
 
     /** JDK 17 keeps no classes from such a path, only its own. */
     @Test
-    @Tag("long")
+    @Tag("system")
     void pathOfTheInstallationMayHaveASpace() throws Exception {
         makeArchivesIn(folder.resolve("My Apps"));
     }

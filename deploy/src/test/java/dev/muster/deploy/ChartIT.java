@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The Helm chart, and the manifests that are rendered from it. */
 @EnabledOnOs(OS.LINUX)
-@Tag("packages")
+@Tag("system")
 final class ChartIT {
     private static final Path SOURCES = Path.of("kubernetes").toAbsolutePath();
     private static final String ALL_VALUES =

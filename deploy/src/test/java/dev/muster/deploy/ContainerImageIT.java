@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * cannot change except its data.
  */
 @EnabledOnOs(OS.LINUX)
-@Tag("packages")
+@Tag("system")
 @Timeout(600)
 final class ContainerImageIT {
     static final Path IMAGE = Rack.DISTRIBUTION.resolveSibling(Rack.DISTRIBUTION.getFileName() + "-image.tar");

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The life of the Debian package on a host without systemd. */
 @EnabledOnOs(OS.LINUX)
-@Tag("packages")
+@Tag("system")
 @Timeout(600)
 final class DebianPackageIT {
     private static final String DATA = "ls -A /var/lib/muster /etc/muster/muster.yaml";

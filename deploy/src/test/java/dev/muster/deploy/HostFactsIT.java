@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What hosts.sh finds out on a host about its node, with the node of a folder. */
 @EnabledOnOs(OS.LINUX)
-@Tag("long")
+@Tag("system")
 @Timeout(180)
 final class HostFactsIT {
     private static final Path HOME =

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.condition.OS;
 /** The configuration files of the distribution, installed with other paths and ports than on a host of its own. */
 @DisabledOnOs(OS.WINDOWS)
 @Timeout(180)
-@Tag("long")
+@Tag("system")
 final class HostFilesIT {
     private static final Path HOME =
             Path.of(System.getProperty("muster.distribution")).toAbsolutePath();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The functions that hosts.sh runs on a host, with all paths below a folder. Programs only record their calls. */
 @EnabledOnOs(OS.LINUX)
-@Tag("costly")
+@Tag("integration")
 final class HostFunctionsIT {
     private static final Path SHIPPED = Path.of("src/main/dist");
     private static final String SETTINGS = "etc/muster/muster.yaml";

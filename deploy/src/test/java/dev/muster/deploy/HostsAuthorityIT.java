@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** hosts.sh replaces the certificate authority of a cluster that serves. */
 @EnabledOnOs(OS.LINUX)
-@Tag("hosts")
+@Tag("nightly")
 @Timeout(1_800)
 final class HostsAuthorityIT {
     @TempDir

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** hosts.sh with hosts that come and go, at IPv6 addresses. */
 @EnabledOnOs(OS.LINUX)
-@Tag("hosts")
+@Tag("nightly")
 @Timeout(1_800)
 final class HostsMembersIT {
     private static final String ALPHA = "fd77::1";

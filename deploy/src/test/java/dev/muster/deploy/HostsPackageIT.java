@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** hosts.sh and systemd on a host with the Debian package. */
 @EnabledOnOs(OS.LINUX)
-@Tag("packages")
+@Tag("nightly")
 @Timeout(600)
 final class HostsPackageIT {
     @TempDir

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** hosts.sh replaces all hosts of a cluster, one after the other, while programs write. */
 @EnabledOnOs(OS.LINUX)
-@Tag("hosts")
+@Tag("nightly")
 @Timeout(1_800)
 final class HostsReplacementIT {
     /** A failover takes one to two seconds with the default settings. The rest is for busy machines. */

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Covers power cuts, a late network, new addresses, a broken connection and an upgrade.
  */
 @EnabledOnOs(OS.LINUX)
-@Tag("hosts")
+@Tag("nightly")
 @Timeout(1_800)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

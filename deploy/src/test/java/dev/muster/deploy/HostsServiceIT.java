@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A host that runs only services, and keeps backups, installed with the commands of the manual. */
 @EnabledOnOs(OS.LINUX)
-@Tag("hosts")
+@Tag("nightly")
 @Timeout(600)
 final class HostsServiceIT {
     @TempDir

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The faults of hosts that must not stop a cluster, in less time than the other tests with a {@link Rack}. */
 @EnabledOnOs(OS.LINUX)
-@Tag("hosts")
+@Tag("system")
 @Timeout(600)
 final class HostsShortIT {
     @TempDir

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the calls. The decisions are tested with the planner.
  */
 @EnabledOnOs(OS.LINUX)
-@Tag("long")
+@Tag("system")
 final class HostsStepsIT {
     private static final String SSH = """
             #!/bin/bash

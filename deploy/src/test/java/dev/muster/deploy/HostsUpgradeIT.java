@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>The upgrade may interrupt writes 2 s longer than a failover in the same test. One host also goes back.
  */
 @EnabledOnOs(OS.LINUX)
-@Tag("hosts")
+@Tag("nightly")
 @Timeout(1_800)
 final class HostsUpgradeIT {
     private static final int NO_HISTORY = 69;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The two ways to build the container image: {@code build.sh} and the Dockerfile. */
 @EnabledOnOs(OS.LINUX)
-@Tag("packages")
+@Tag("nightly")
 @Timeout(600)
 final class ImageBuildIT {
     private static final String BUILD = Path.of("src/main/image/build.sh").toAbsolutePath()

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The manifest of {@code muster backup schedule}, run by a keeper, against a node with TLS and restricted access. */
-@Tag("long")
+@Tag("system")
 @EnabledOnOs(OS.LINUX)
 final class KeeperBackupIT {
     private static final String LAUNCHER = Path.of(System.getProperty("muster.distribution"), "bin/muster")

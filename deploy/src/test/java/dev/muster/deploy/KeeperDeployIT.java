@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Deployments and a shutdown with the commands of the distribution. */
 @EnabledOnOs(OS.LINUX)
-@Tag("slow")
+@Tag("nightly")
 @Timeout(360)
 final class KeeperDeployIT {
     private static final Path BIN = Rack.DISTRIBUTION.resolve("bin");

@@ -78,7 +78,7 @@ final class KeeperIT {
     }
 
     @Test
-    @Tag("costly")
+    @Tag("integration")
     void operatorsSeeAndOrderWhatTheKeeperRuns() throws Exception {
         manifest("orders", "argv: [/bin/sleep, 1000]");
         startKeeper();
@@ -98,7 +98,7 @@ final class KeeperIT {
         assertThat(muster("logs", "orders").code()).isZero();
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void aUnitIsDownWhenItsStopReturns() throws Exception {
         manifest("slow", "argv: [/bin/sh, -c, 'trap \"sleep 2; exit\" TERM; while :; do sleep 0.1; done']");
@@ -112,7 +112,7 @@ final class KeeperIT {
         assertThat(stopped.text()).isEqualTo("slow is stopped, and stays so\n");
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void restartReturnsWhenTheNewProcessIsReady() throws Exception {
         Path ready = folder.resolve("ready");
@@ -132,7 +132,7 @@ final class KeeperIT {
         assertThat(Files.readString(ready)).isNotEqualTo(before);
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void keeperOfAContainerRemovesEndedOrphans() throws Exception {
         assumeTrue("root".equals(System.getProperty("user.name")), "only root can create a process namespace");
@@ -150,7 +150,7 @@ final class KeeperIT {
                 .count();
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void startFailsWhenTheProcessEndsBeforeItIsReady() throws Exception {
         manifest("broken", "argv: [/bin/sh, -c, 'exit 9']", "ready: {exec: [/bin/false]}", "restart: {budget: 0}");
@@ -164,7 +164,7 @@ final class KeeperIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void killedNodeOfTheRegistryServesAgainWithoutAHuman() throws Exception {
         String endpoint = "127.0.0.1:" + FreePorts.forNodes(1);
         manifest(

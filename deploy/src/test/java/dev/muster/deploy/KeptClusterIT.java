@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** cluster.sh with a keeper, over the distribution. */
 @EnabledOnOs(OS.LINUX)
-@Tag("long")
+@Tag("system")
 @Timeout(900)
 final class KeptClusterIT {
     private static final String SCRIPT = Path.of("cluster.sh").toAbsolutePath().toString();

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code apply} and {@code export} of 100,000 instances, with a heap of 256 MB. */
-@Tag("long")
+@Tag("nightly")
 @DisabledOnOs(OS.WINDOWS)
 final class LargeFilesIT {
     private static final String MUSTER = Path.of(System.getProperty("muster.distribution"), "bin/muster")

@@ -27,7 +27,7 @@ final class LauncherIT {
     @TempDir
     private Path folder;
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void everyProgramGetsItsOwnJarsAndAllOfThemAreThere() throws Exception {
         assertThat(jars(call("status")))
@@ -42,7 +42,7 @@ final class LauncherIT {
                 .doesNotContain("registry-cli", "registry-server", "ratis-server", "slf4j-nop", "picocli");
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void theSchemasOfBothApisAreInTheDistribution() throws IOException {
         assertThat(Files.readString(HOME.resolve("api/openapi.json"))).contains("\"openapi\"", "\"/v1/services\"");
@@ -55,7 +55,7 @@ final class LauncherIT {
         }
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void theFirstWordChoosesTheProgramAndTheRestIsPassedOn() throws Exception {
         assertThat(call("server", "--node", "a b").lines()).endsWith("dev.muster.server.Main", "--node", "a b");
@@ -72,7 +72,7 @@ final class LauncherIT {
         assertThat(call().lines()).endsWith("dev.muster.cli.Main");
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void everyProgramGetsTheOptionsThatSuitIt() throws Exception {
         assertThat(call("server").lines())
@@ -92,7 +92,7 @@ final class LauncherIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void programLearnsWhetherItsOutputIsATerminal() throws Exception {
         Programs.require("script");
         Map<String, String> variables = Map.of("JAVA_HOME", jdk("17").toString());
@@ -107,7 +107,7 @@ final class LauncherIT {
                 .doesNotContain("muster.terminal");
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void onlyTheDefaultHeapStartsSmall() throws Exception {
         assertThat(call("server").lines()).contains("-Xms40m");
@@ -115,7 +115,7 @@ final class LauncherIT {
                 .noneMatch(option -> option.startsWith("-Xms"));
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void defaultHeapIsAQuarterOfTheMemoryWithinBounds() throws Exception {
         Path jdk = jdk("17");
@@ -135,7 +135,7 @@ final class LauncherIT {
         assertThat(run(jdk, Map.of(), "server").lines()).contains("-Xms40m");
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void commandWithoutMemoryEndsWithOneLine() throws Exception {
         Files.writeString(folder.resolve("large.yaml"), "# comment\n".repeat(3_000_000));
@@ -147,7 +147,7 @@ final class LauncherIT {
         assertThat(result.code()).isEqualTo(1);
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void heapSizesOfTheUserDoNotConflictWithThoseOfTheLauncher() throws Exception {
         String ratio = "-XX:MaxHeapFreeRatio=50";
@@ -163,7 +163,7 @@ final class LauncherIT {
         }
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void itRunsThroughSymbolicLinks() throws Exception {
         Path link = Files.createSymbolicLink(folder.resolve("link"), LAUNCHER);
@@ -174,7 +174,7 @@ final class LauncherIT {
         assertThat(result.lines()).endsWith("dev.muster.cli.Main", "x");
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void lockInAnArgumentFileRefusesAnArgumentThatJavaWouldChange() throws Exception {
         Map<String, String> real = Map.of("JAVA_HOME", System.getProperty("java.home"));
@@ -187,19 +187,19 @@ final class LauncherIT {
         assertThat(result.text()).contains("cannot be passed on unchanged");
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void commandsLearnTheLocaleOfTheCaller() throws Exception {
         assertThat(run(jdk("17"), Map.of("LC_ALL", "C"), "lock").lines()).contains("-Dmuster.locale=C");
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void helpOfTheServerComesFromTheServer() throws Exception {
         assertThat(run(jdk("17"), Map.of(), "help", "server").lines()).endsWith("dev.muster.server.Main", "--help");
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void lettersBeyondAsciiNeedNoLocale() throws Exception {
         Path jdk = jdk("17");
@@ -220,7 +220,7 @@ final class LauncherIT {
         assertThat(HOME.resolve("systemd/muster-server.service")).content().contains("Environment=LANG=C.UTF-8");
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void aColonInTheNameOfItsFolderIsRefusedInWords() throws Exception {
         Path copy = folder.resolve("a:b/bin/muster");
@@ -233,7 +233,7 @@ final class LauncherIT {
         assertThat(result.lines()).singleElement().asString().contains("a:b has a colon in its name");
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void itEndsAsItsProgramEnds() throws Exception {
         Path jdk = jdk("17");
@@ -242,7 +242,7 @@ final class LauncherIT {
         assertThat(run(jdk, Map.of(), "server").code()).isEqualTo(74);
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void signalOfHooksForRenewedCertificatesDoesNotEndANode() throws Exception {
         Path jdk = jdk("17");
@@ -251,7 +251,7 @@ final class LauncherIT {
         assertThat(run(jdk, Map.of(), "server").text()).isEqualTo("runs\n");
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void withoutAJdkItSaysWhatItLookedFor() throws Exception {
         assertThat(run(folder.resolve("none"), Map.of(), "status").text())

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code muster lock} as a shell script uses it: with the launcher, a node, and commands that start further processes. */
-@Tag("long")
+@Tag("system")
 @EnabledOnOs(OS.LINUX)
 final class LockCommandIT {
     private static final Path BIN =

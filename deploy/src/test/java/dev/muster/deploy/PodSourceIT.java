@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two mirrors of the distribution read a real control plane, with the rights that the chart gives them. */
 @EnabledOnOs(OS.LINUX)
-@Tag("packages")
+@Tag("nightly")
 @Timeout(600)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class PodSourceIT {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of the manual for Kubernetes, against a real control plane and real nodes. */
 @EnabledOnOs(OS.LINUX)
-@Tag("packages")
+@Tag("nightly")
 @Timeout(600)
 final class PodsScriptIT {
     private static final Duration SOON = Duration.ofMinutes(2);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The programs of the quick start against a real node. */
 @DisabledOnOs(OS.WINDOWS)
-@Tag("long")
+@Tag("system")
 final class QuickStartIT {
     private static final String LAUNCHER = Path.of(System.getProperty("muster.distribution"))
             .resolve("bin/muster")

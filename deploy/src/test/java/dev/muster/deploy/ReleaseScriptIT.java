@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code .ci/release} in a small repository, with scripts in place of Maven and the GitHub CLI. */
-@Tag("long")
+@Tag("system")
 final class ReleaseScriptIT {
     @TempDir
     private Path folder;

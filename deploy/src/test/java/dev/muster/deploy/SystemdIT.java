@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The units of the distribution under a real systemd, which is the first process of a host in namespaces. */
 @EnabledOnOs(OS.LINUX)
-@Tag("hosts")
+@Tag("system")
 @Timeout(600)
 final class SystemdIT {
     private static final String HOST = "alpha";

@@ -58,7 +58,7 @@ final class ValidateIT {
     }
 
     @Test
-    @Tag("costly")
+    @Tag("integration")
     void noExampleGetsAWarning() throws Exception {
         Path manifests = Files.createDirectory(folder.resolve("manifests"));
         Path secrets = Files.createTempFile(folder, "secrets", ".env");
@@ -96,7 +96,7 @@ final class ValidateIT {
 
     /** As containers run it: by a number that no file of users knows. */
     @Test
-    @Tag("costly")
+    @Tag("integration")
     void aUserWithoutANameCanUseItsManifests() throws Exception {
         assumeTrue("root".equals(System.getProperty("user.name")), "only root can become another user");
         Path own = Files.createTempDirectory("nameless");

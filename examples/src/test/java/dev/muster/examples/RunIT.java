@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Runs the examples with a registry of the test. */
 @DisabledOnOs(OS.WINDOWS)
-@Tag("long")
+@Tag("system")
 final class RunIT {
     private static final Duration MAX_START = Duration.ofMinutes(3);
 

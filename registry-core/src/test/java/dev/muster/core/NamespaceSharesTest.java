@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Several teams in a cluster with a quota of 2 MiB. The namespace prod has more than half of it. */
-@Tag("costly")
+@Tag("integration")
 final class NamespaceSharesTest {
     private static final long QUOTA = 2 * Quota.MIN_BYTES;
     private static final long OWN = NamespaceShares.MIN_QUOTA_BYTES;

@@ -56,7 +56,7 @@ final class SimulationTest {
 
     private static final int MAX_FURTHER_SEEDS = 20;
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void replicasNeverDiffer() throws Exception {
         long seed = Seeds.of("muster.sim.seed");

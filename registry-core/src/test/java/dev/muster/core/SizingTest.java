@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Fills the quota of a heap of 256 MB with each kind of instance, and compares the result with the table of the manual. */
-@Tag("long")
+@Tag("system")
 final class SizingTest {
     private static final Path MANUAL = Path.of("../docs/operating/memory.md");
     private static final long QUOTA = 64L << 20;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("long")
+@Tag("system")
 final class DnsCacheSettingsTest {
     /** Less than the 30 s for which a JVM caches an address by default. */
     private static final long TIMEOUT_SECONDS = 20;

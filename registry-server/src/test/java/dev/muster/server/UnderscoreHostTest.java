@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node whose host name has an underscore, as Docker Compose makes them. */
-@Tag("long")
+@Tag("system")
 final class UnderscoreHostTest {
     private static final String HOST = "app_muster_1";
     private static final int HTTP_OFFSET = 2;

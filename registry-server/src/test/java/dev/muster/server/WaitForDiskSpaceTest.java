@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The probes of a node that starts on a full disk. A failed liveness probe would restart it again and again. */
-@Tag("long")
+@Tag("system")
 final class WaitForDiskSpaceTest {
     private final HttpClient http = HttpClient.newHttpClient();
 

@@ -17,7 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** All types of faults in one run, followed by a check of all guarantees that a recorded history can show. */
-@Tag("chaos")
+@Tag("integration")
+@Tag("timed")
 @Timeout(value = 24, unit = TimeUnit.HOURS)
 @ClusterTest(
         tls = ClusterTest.Tls.RANDOM,

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The most important types of faults. A short run of {@link AllFaultsTest} draws only some of them. */
-@Tag("chaos")
+@Tag("nightly")
+@Tag("timed")
 @ClusterTest(
         tls = ClusterTest.Tls.RANDOM,
         badNetwork = true,

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Timeout;
         settings = {"snapshot.entries=500", "log.segment=64KiB", "log.keep-bytes=64KiB", "election.timeout=500ms"})
 final class FiveNodesTest {
     @Test
-    @Tag("chaos")
+    @Tag("system")
+    @Tag("timed")
     @Timeout(value = 24, unit = TimeUnit.HOURS)
     void someFaultsOfFiveNodesViolateNoGuarantee(TestCluster cluster) throws IOException {
         Chaos.run(
@@ -33,7 +34,8 @@ final class FiveNodesTest {
     }
 
     @Test
-    @Tag("soak")
+    @Tag("nightly")
+    @Tag("timed")
     @Timeout(value = 24, unit = TimeUnit.HOURS)
     void allFaultsOfFiveNodesViolateNoGuarantee(TestCluster cluster) throws IOException {
         Chaos.runAll(cluster, Duration.ofMinutes(10));

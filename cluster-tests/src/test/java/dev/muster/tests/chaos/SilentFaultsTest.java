@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Short chaos runs with faults that close no connection. Each fault lasts until writes go on. */
-@Tag("chaos")
+@Tag("system")
+@Tag("timed")
 @ClusterTest(tls = ClusterTest.Tls.RANDOM, badNetwork = true, settings = "election.timeout=500ms")
 final class SilentFaultsTest {
     @Test

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two checkers as processes on one host, at a cluster with TLS and tokens. */
-@Tag("long")
+@Tag("system")
 @ClusterTest(nodes = 1, embedded = true, tls = ClusterTest.Tls.REQUIRED)
 final class CheckerProcessTest {
     @Test

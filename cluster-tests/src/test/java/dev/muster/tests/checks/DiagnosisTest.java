@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code muster doctor} says about health checks. The test writes what checkers would. */
 @ClusterTest(embedded = true, nodes = 1)
-@Tag("long")
+@Tag("system")
 final class DiagnosisTest {
     @Test
     void doctorNamesTenInstancesAndFirstThoseWhoseCheckersHaveAProblem(TestCluster cluster, @TempDir Path empty) {

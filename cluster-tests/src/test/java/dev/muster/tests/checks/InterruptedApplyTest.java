@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code muster apply} with 10,000 instances that have the largest metadata. */
 @ClusterTest
-@Tag("long")
+@Tag("system")
 @Timeout(600)
 final class InterruptedApplyTest {
     private static final int INSTANCES = 10_000;

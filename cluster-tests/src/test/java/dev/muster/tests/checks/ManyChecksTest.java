@@ -34,7 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** 10,000 checks every 10 s, with real processes and sockets. {@code -Dchecks.seconds} shortens the time with faults. */
-@Tag("slow")
+@Tag("nightly")
+@Tag("timed")
 @ClusterTest
 final class ManyChecksTest {
     private static final int SERVICES = 100;

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
         embedded = true,
         nodes = 1,
         settings = {"consul=on", "dns=on"})
-@Tag("long")
+@Tag("system")
 final class PostgresAndNginxTest {
     private static final int HTTP_OFFSET = 2;
     private static final int DNS_OFFSET = 3;

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares probes with pg_isready and curl, in each state of a real PostgreSQL and a real nginx. */
-@Tag("long")
+@Tag("system")
 @Timeout(120)
 final class ProbeStatesTest {
     private static final String TIMEOUT_SECONDS = "2";

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Changes of instances in the console. The setting gives it a cluster of its own, whose access it can restrict. */
 @ClusterTest(embedded = true, nodes = 1, settings = "http.hosts=changes.example.com")
-@Tag("long")
+@Tag("nightly")
 final class ConsoleChangesTest {
     private static final Duration TTL = Duration.ofSeconds(3);
 

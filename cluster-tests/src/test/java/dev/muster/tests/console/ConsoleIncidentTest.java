@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
         embedded = true,
         nodes = 1,
         settings = {"expiry.budget-percent=100", "http.hosts=incidents.example.com"})
-@Tag("long")
+@Tag("nightly")
 final class ConsoleIncidentTest {
     @RegisterExtension
     static final BrowserExtension BROWSER = new BrowserExtension();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Maintenance and drains in the console. The setting gives it a cluster of its own, in which nothing else is in trouble. */
 @ClusterTest(embedded = true, nodes = 1, settings = "http.hosts=maintenance.example.com")
-@Tag("long")
+@Tag("nightly")
 final class ConsoleMaintenanceTest {
     private static final String REASON = "<b>new</b> kernel";
     private static final String TROUBLE =

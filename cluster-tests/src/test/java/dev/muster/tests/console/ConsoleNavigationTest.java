@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Links, Back, and answers that are late or odd. */
 @ClusterTest(embedded = true, nodes = 1, settings = "http.hosts=navigation.example.com")
-@Tag("long")
+@Tag("nightly")
 final class ConsoleNavigationTest {
     @RegisterExtension
     static final BrowserExtension BROWSER = new BrowserExtension();

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /** Each page of the console with a large registry, on a phone and for people who see badly. */
 @ClusterTest(embedded = true, nodes = 1)
 @Timeout(180)
-@Tag("long")
+@Tag("system")
 final class ConsolePagesTest {
     private static final Logger LOG = LoggerFactory.getLogger(ConsolePagesTest.class);
 

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Takes pictures of the console after a {@link ShopDay}. No page in them may have a barrier. */
-@Tag("slow")
+@Tag("nightly")
+@Tag("timed")
 final class ConsolePicturesTest {
     private static final int DESKTOP = 1_440;
     private static final int PHONE = 360;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The setting gives it a cluster of its own, whose warning disturbs no other test. */
 @ClusterTest(embedded = true, nodes = 1, settings = "http.hosts=quota.example.com")
-@Tag("long")
+@Tag("nightly")
 final class ConsoleQuotaTest {
 
     @RegisterExtension

@@ -53,7 +53,7 @@ final class ConsoleTest {
     final KeeperHost host = new KeeperHost();
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void metadataIsShownLiterally(TestCluster cluster) {
         Map<String, String> metadata = new TreeMap<>(Map.of(
                 "<script>throw 1</script>",
@@ -79,7 +79,7 @@ final class ConsoleTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void failingCheckIsShownAndThatNobodyRunsIt(TestCluster cluster) {
         ServiceInstance instance = instance("checked", 1)
                 .status(InstanceStatus.DOWN)
@@ -103,7 +103,7 @@ final class ConsoleTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void locksAreNoServices(TestCluster cluster) {
         String owner = "<b>report</b> on host-1";
         MusterLock lock = cluster.client().lock(LockRequest.of("nightly-report").owner(owner));
@@ -126,7 +126,7 @@ final class ConsoleTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void oneClickShowsWhyAnInstanceIsMissing(TestCluster cluster) throws IOException, InterruptedException {
         MusterClient client = cluster.client();
         for (int i = 1; i <= 4; i++) {
@@ -160,7 +160,7 @@ final class ConsoleTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void instancesCanBeSearchedAndSorted(TestCluster cluster) {
         List<Change> changes = new ArrayList<>();
         for (int i = 1; i <= 30; i++) {
@@ -182,7 +182,7 @@ final class ConsoleTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void aLeaderThatChangesAllTheTimeIsAProblem(TestCluster cluster) {
         for (int i = 0; i < 4; i++) {
             TestNode next = cluster.followers().get(0);
@@ -198,7 +198,7 @@ final class ConsoleTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void aKilledServiceIsShownUntilItsKeeperHasStartedItAgain(TestCluster cluster) throws IOException {
         Path ready = Files.createFile(host.folder().resolve("ready"));
         host.manifest("kept", """
@@ -232,7 +232,7 @@ final class ConsoleTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void lostNodesAndTheNewLeaderAppearWithoutAReload(TestCluster cluster) {
         TestNode leader = cluster.awaitLeader();
         List<TestNode> followers = cluster.followers();
@@ -252,7 +252,7 @@ final class ConsoleTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void oneOfAThousandServicesWithManyChangesIsFound(TestCluster cluster) {
         registerAThousandServices(cluster.client());
         cluster.startSteadyWrites(20).awaitMore(20);

@@ -8,10 +8,12 @@ import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import dev.muster.testing.Timed;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** How fast the web console reacts, in Chromium. Skipped if Chromium is not installed. */
+@Tag("system")
 @Timed
 @ClusterTest(embedded = true)
 final class ConsoleTimesTest {

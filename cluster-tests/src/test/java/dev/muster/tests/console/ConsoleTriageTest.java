@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** How an operator finds what matters: the order, the colours, the search and the next steps. Shares no cluster. */
 @ClusterTest(embedded = true, nodes = 1, settings = "http.hosts=triage.example.com")
-@Tag("long")
+@Tag("nightly")
 final class ConsoleTriageTest {
     @RegisterExtension
     static final BrowserExtension BROWSER = new BrowserExtension();

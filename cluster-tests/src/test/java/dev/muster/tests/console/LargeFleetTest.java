@@ -22,11 +22,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The web console in a large incident, in Chromium. Skipped if Chromium is not installed. */
+@Tag("system")
 @Timed
 @Timeout(180)
 final class LargeFleetTest {

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The web console in Chromium behind reverse proxies. Skipped if a program is not installed. */
 @ClusterTest(embedded = true, nodes = 1, settings = "http.hosts=" + Browser.PROXY_HOST)
-@Tag("long")
+@Tag("nightly")
 final class ReverseProxyTest {
     private static final String SNAPSHOT = "Write a snapshot";
 

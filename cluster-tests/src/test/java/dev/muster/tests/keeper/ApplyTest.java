@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What callers and the registry see when a keeper applies changed manifests. */
 @ClusterTest(embedded = true, nodes = 1)
-@Tag("slow")
+@Tag("system")
 final class ApplyTest {
     @RegisterExtension
     final KeeperHost host = new KeeperHost();

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The keeper gets SIGKILL at each step that {@code apply} prints, and the next one completes the deployment. */
 @ClusterTest(embedded = true, nodes = 1)
-@Tag("slow")
+@Tag("nightly")
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 final class ApplyWithKilledKeeperTest {
     private static final String LEASE = "--lease=1m";

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Without the registry, a deployment stops no process that callers use, unless the operator insists. */
 @ClusterTest(nodes = 1)
-@Tag("slow")
+@Tag("nightly")
 final class ApplyWithoutRegistryTest {
     /** Longer than the drain, together with the time for which a forced deployment waits. */
     private static final Duration OBSERVATION = Duration.ofSeconds(9);

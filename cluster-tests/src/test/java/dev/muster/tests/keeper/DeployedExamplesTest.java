@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Deploys the manifests of the distribution with their real programs, under steady calls. */
 @ClusterTest(embedded = true, nodes = 1)
-@Tag("slow")
+@Tag("nightly")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class DeployedExamplesTest {
     @RegisterExtension

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The manifest of the distribution for PostgreSQL, with other paths, a free port, and a user that each machine has. */
 @ClusterTest(embedded = true, nodes = 1)
-@Tag("slow")
+@Tag("nightly")
 final class DeployedPostgresTest {
     private static final String ADDRESS = "127.0.0.15";
     private static final String USER = "nobody";

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Keepers of release 0.5.0 and of this release adopt the units of each other. */
 @ClusterTest(embedded = true, nodes = 1)
-@Tag("upgrade")
+@Tag("system")
 final class EarlierKeeperTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static Release earlier;

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Units that run but cannot be registered. The keeper reports the reason and registers them later. */
 @ClusterTest(embedded = true, nodes = 1)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@Tag("long")
+@Tag("system")
 final class KeeperConflictTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -90,7 +90,7 @@ final class KeeperTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("integration")
     void nextKeeperAdoptsTheUnitOfAKilledKeeperWithoutAGap(TestCluster cluster) {
         JavaChild keeper = keeper(cluster);
         MusterClient client = cluster.client();
@@ -121,7 +121,7 @@ final class KeeperTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("integration")
     void serviceKilledDuringAnOutageIsRestartedAndReportedOnce(TestCluster cluster) throws IOException {
         JavaChild keeper = keeper(cluster);
         awaitListed(cluster.client());
@@ -155,7 +155,7 @@ final class KeeperTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("integration")
     void serviceWithoutMemoryIsReplacedWithMoreMemoryWithoutAGap(TestCluster cluster) throws Exception {
         host.manifest("kept", """
                 argv: [%s, '${port.http}']
@@ -199,7 +199,7 @@ final class KeeperTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("integration")
     void explainReportsAnExhaustedRestartBudget(TestCluster cluster) {
         host.manifest("kept", """
                 argv: [/bin/false]
@@ -225,7 +225,7 @@ final class KeeperTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("integration")
     void explanationNamesTheProbeThatFails(TestCluster cluster, @TempDir Path folder) throws IOException {
         Path door = Files.createFile(folder.resolve("door"));
         host.manifest("kept", """

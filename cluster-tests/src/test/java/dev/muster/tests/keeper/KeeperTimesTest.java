@@ -41,7 +41,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * logged.
  */
 @ClusterTest(nodes = 1)
-@Tag("slow")
+@Tag("nightly")
+@Tag("timed")
 @ExtendWith(QuietMachine.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class KeeperTimesTest {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A registration describes the process that runs, and leads to an open port. */
 @ClusterTest(embedded = true, nodes = 1)
-@Tag("long")
+@Tag("system")
 final class ListedProcessTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration SEVERAL_PROBES = Duration.ofSeconds(1);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @ClusterTest(embedded = true, nodes = 1, settings = "expiry.budget-percent=100")
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@Tag("long")
+@Tag("system")
 final class LostKeeperTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final LookupQuery KEEPERS = LookupQuery.of("keeper").namespace("muster");

@@ -40,7 +40,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * may not increase the limit again. Runs on each JDK beside the current one.
  */
 @ClusterTest(nodes = 1)
-@Tag("slow")
+@Tag("system")
+@Tag("timed")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 final class MemoryUnderLoadTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A keeper with nginx. Skipped if there is no nginx on the path. */
 @ClusterTest(embedded = true, nodes = 1, settings = "expiry.budget-percent=100")
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@Tag("long")
+@Tag("system")
 final class NginxTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int REQUESTS = 20;

@@ -40,7 +40,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * and with its end.
  */
 @ClusterTest
-@Tag("slow")
+@Tag("system")
+@Tag("timed")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class RandomKillsTest {
     private static final int KILLS = Integer.getInteger("keeper.kills", 100);

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * expression that selects cases by a part of their names, such as {@code tomcat|zgc}.
  */
 @ClusterTest(embedded = true, nodes = 1)
-@Tag("slow")
+@Tag("nightly")
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 final class RealProgramsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);

@@ -25,7 +25,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** All nodes are down for a while. Calls between services do not fail, and views resume afterwards. */
 @ClusterTest
-@Tag("slow")
+@Tag("system")
+@Tag("timed")
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 final class RegistryOutageTest {
     private static final Duration OUTAGE = Duration.ofSeconds(Integer.getInteger("outage.seconds", 120));

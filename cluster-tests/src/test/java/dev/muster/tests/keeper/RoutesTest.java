@@ -37,7 +37,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @ClusterTest(embedded = true, nodes = 1)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@Tag("long")
+@Tag("system")
 final class RoutesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Pattern AGE = Pattern.compile("\"ageMillis\":([0-9]+)");

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A real keeper that lists programs which it does not start. */
 @ClusterTest(embedded = true, nodes = 1)
 @Timeout(180)
-@Tag("long")
+@Tag("system")
 final class UnitWithoutProcessTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

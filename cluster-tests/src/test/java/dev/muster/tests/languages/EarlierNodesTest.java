@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The packages with a node of 0.3.0, which has no calls for locks, and tells neither instances in renewals nor ages in heartbeats. */
-@Tag("upgrade")
+@Tag("nightly")
 @Timeout(600)
 final class EarlierNodesTest {
     @Test

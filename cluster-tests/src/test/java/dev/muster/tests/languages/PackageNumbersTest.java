@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The numbers of the clients for Python and Node.js when their cluster is lost. */
-@Tag("long")
+@Tag("system")
 @Timeout(120)
 final class PackageNumbersTest {
     @Test

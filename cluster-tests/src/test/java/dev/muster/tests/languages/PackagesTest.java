@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the tests of the packages for Python and Node.js, and installs them as users do. Needs no network. */
 @ClusterTest(embedded = true, nodes = 1)
-@Tag("long")
+@Tag("system")
 final class PackagesTest {
     private static final Path PYTHON = Program.PROJECT.resolve("integrations/python");
     private static final Path NODEJS = Program.PROJECT.resolve("integrations/nodejs");

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Spring Boot with JPA, two forked workers of gunicorn and Node.js fill one primary key in PostgreSQL, all with their
  * default settings, while the registry fails. {@code -Doutage.seconds} shortens the time without any node.
  */
-@Tag("slow")
+@Tag("nightly")
 @ExtendWith(ProcessLock.class)
 final class PrimaryKeysTest {
     private static final Duration OUTAGE = Duration.ofSeconds(Long.getLong("outage.seconds", 120));

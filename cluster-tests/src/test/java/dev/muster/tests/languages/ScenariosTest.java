@@ -44,7 +44,8 @@ import org.junit.jupiter.api.Timeout;
 
 /** Drives the clients for Java, Python and Node.js side by side through each fault. One of their endpoints is always dead. */
 @ClusterTest(embedded = true, nodes = 1)
-@Tag("long")
+@Tag("nightly")
+@Tag("timed")
 final class ScenariosTest {
     private static final String ALL = "java,nodejs,python";
     private static final long MAX_AGE_MILLIS = 5_000;

@@ -36,7 +36,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The clients for Python and Node.js in real servers, which are called through a view while they start, change and stop. */
 @ClusterTest(embedded = true, nodes = 1)
-@Tag("long")
+@Tag("nightly")
+@Tag("timed")
 final class ServersTest {
     private static final String DEBIAN = "python-debian-servers";
     private static final String CONDA = "python-conda-servers";

@@ -35,7 +35,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Crash detection with real processes and TLS. Most cases have so few clients that the rule for many closed connections hides no mistake. */
-@Tag("slow")
+@Tag("nightly")
+@Tag("timed")
 @ClusterTest(tls = ClusterTest.Tls.REQUIRED)
 final class CrashDetectionTest {
     /** Longer than a grace and a commit. */

@@ -18,11 +18,13 @@ import dev.muster.testing.Timed;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** How long the instances and the locks of a killed process last. */
+@Tag("integration")
 @Timed
 @ClusterTest
 final class ExpiryTimesTest {

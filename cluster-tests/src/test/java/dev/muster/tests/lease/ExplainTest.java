@@ -44,7 +44,7 @@ final class ExplainTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void killedProcessIsExplainedByItsLostSession(TestCluster cluster) {
         JavaChild process = JavaChild.start(
                 cluster.folder(),
@@ -62,7 +62,7 @@ final class ExplainTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void expiredLeaseIsExplainedByItsExpiry(TestCluster cluster) {
         registerWithoutKeepAlive(cluster, "expired", "a", TTL);
         awaitEvent(cluster, "expired", EventType.INSTANCE_EXPIRED);
@@ -72,7 +72,7 @@ final class ExplainTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void heldInstanceIsExplainedByTheExpiryBudget(TestCluster cluster) {
         for (int i = 0; i < 4; i++) {
             registerWithoutKeepAlive(cluster, "fleet", "i" + i, FLEET_TTL);
@@ -113,7 +113,7 @@ final class ExplainTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void replacedProcessIsExplainedByTheProcessThatFencedIt(TestCluster cluster) {
         cluster.client().write(Change.register(instance("replaced", "a")));
         cluster.client().write(Change.register(instance("replaced", "a")));

@@ -51,21 +51,23 @@ final class KeysetTest {
     private static final Duration SHORT_TTL = Duration.ofSeconds(3);
     private static final Pattern NUMBER = Pattern.compile("NUMBER (\\d+)\\R");
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void killedLeadersAndLostRepliesIssueNoNumberTwice(TestCluster cluster) {
         takeNumbersDuringFaults(cluster, "killed", 2, LeaderFault.KILL);
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
+    @Tag("timed")
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void tenKilledLeadersAndLostRepliesIssueNoNumberTwice(TestCluster cluster) {
         takeNumbersDuringFaults(cluster, "killed-long", 10, LeaderFault.KILL);
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
+    @Tag("timed")
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     @ClusterTest(badNetwork = true)
     void tenPausedLeadersAndLostRepliesIssueNoNumberTwice(TestCluster cluster) {
@@ -73,7 +75,7 @@ final class KeysetTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void keySetsOfAKilledClientAreLostAndNeverReissued(TestCluster cluster) {
         MusterClient observer = cluster.client();
         observer.keyspaces().create(KeyspaceSpec.of("orphaned"));
@@ -99,7 +101,7 @@ final class KeysetTest {
     }
 
     @Test
-    @Tag("costly")
+    @Tag("integration")
     void pausedClientIssuesNoNumberOfLostKeySets(TestCluster cluster) {
         MusterClient observer = cluster.client();
         observer.keyspaces().create(KeyspaceSpec.of("frozen"));
@@ -124,7 +126,7 @@ final class KeysetTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void closedClientReturnsUnusedNumbers(TestCluster cluster) {
         MusterClient observer = cluster.client();
         observer.keyspaces().create(KeyspaceSpec.of("tidy"));

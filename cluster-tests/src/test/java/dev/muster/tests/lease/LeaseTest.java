@@ -35,7 +35,7 @@ final class LeaseTest {
     private static final Duration FLEET_TTL = Duration.ofSeconds(8);
 
     @Test
-    @Tag("costly")
+    @Tag("integration")
     void killedProcessIsListedUntilItsLeaseExpires(TestCluster cluster) {
         MusterClient observer = cluster.client();
         JavaChild process = Holders.ofRegistration(cluster, "alone", "alone", TTL);
@@ -49,7 +49,7 @@ final class LeaseTest {
                 .endsWith(EventType.INSTANCE_EXPIRED);
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void pausedProcessIsFencedByItsReplacement(TestCluster cluster) {
         MusterClient observer = cluster.client();
@@ -68,7 +68,7 @@ final class LeaseTest {
         assertThat(replacement.output()).doesNotContain("FENCED");
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void expiryBudgetHoldsInstancesWhenMostOfAServiceExpires(TestCluster cluster) {
         MusterClient observer = cluster.client();
@@ -89,7 +89,7 @@ final class LeaseTest {
         assertThat(ids(observer.lookup("fleet"))).containsExactly("i0");
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void heldInstanceStaysListedWhenItsOwnerReturns(TestCluster cluster) {
         MusterClient observer = cluster.client();

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code muster lock} with real commands, which start further processes. */
-@Tag("long")
+@Tag("system")
 @Timeout(300)
 final class LockCommandTest {
     private static final Duration SOON = Duration.ofMinutes(2);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Holders of locks that are killed or paused. */
-@Tag("long")
+@Tag("system")
 @ClusterTest(embedded = true)
 final class LockTest {
     private static final Duration TTL = Duration.ofSeconds(3);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Losses on the command line, and what remains of them when nodes lose their memory. */
-@Tag("long")
+@Tag("system")
 @Timeout(180)
 final class LossesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -13,10 +13,12 @@ import dev.muster.testing.Timed;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+@Tag("integration")
 @Timed
 @ClusterTest
 final class MaintenanceTimesTest {

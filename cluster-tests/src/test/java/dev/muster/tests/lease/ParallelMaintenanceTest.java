@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** A playbook patches all hosts at once, with the request of {@code --keep 2 --wait 10m}. Service N runs on the hosts N to N + 2. */
 @ClusterTest(embedded = true)
-@Tag("long")
+@Tag("system")
 final class ParallelMaintenanceTest {
 
     private static final int HOSTS = 10;

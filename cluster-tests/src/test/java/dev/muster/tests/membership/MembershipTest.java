@@ -33,7 +33,7 @@ final class MembershipTest {
     private static final int NO_MEMBER = 77;
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void clusterGrowsFromOneNodeToFiveAndShrinksToThreeUnderLoad() {
         try (TestCluster cluster = TestCluster.named("membership")
                 .embedded(true)
@@ -68,7 +68,7 @@ final class MembershipTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void invalidMembershipChangesAreRefused() {
         try (TestCluster cluster = TestCluster.named("wrong-orders")
                 .embedded(true)

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 /**
  * Clients with one configured endpoint each, after the node at that endpoint was replaced by one with another address.
  */
-@Tag("long")
+@Tag("system")
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 final class ReplacedEndpointTest {
     private static final int NODES = 3;

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The buffers of clients that do not read, measured in real nodes. */
-@Tag("long")
+@Tag("system")
+@Tag("timed")
 final class DirectMemoryTest {
     private static final Shape SHAPE = Shape.LARGE_METADATA;
     private static final String SERVICE = SHAPE.key(0).getService();

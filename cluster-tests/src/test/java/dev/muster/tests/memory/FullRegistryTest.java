@@ -52,7 +52,8 @@ final class FullRegistryTest {
 
     @ParameterizedTest
     @MethodSource("shapes")
-    @Tag("long")
+    @Tag("nightly")
+    @Tag("timed")
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void aFullClusterSurvivesEachReadAndRecovers(Shape shape) throws Exception {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();

@@ -36,7 +36,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients that make a node with a heap of 256 MB hold more than their answers: requests, earlier states, and events. */
-@Tag("long")
+@Tag("nightly")
+@Tag("timed")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 final class GreedyClientsTest {
     private static final String JSON = "application/json";

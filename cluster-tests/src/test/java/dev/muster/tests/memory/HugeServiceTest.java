@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A service whose list is longer than any message that a follower forwards. */
-@Tag("long")
+@Tag("nightly")
+@Tag("timed")
 @Timeout(300)
 final class HugeServiceTest {
     private static final Shape SHAPE = Shape.LARGE_METADATA;

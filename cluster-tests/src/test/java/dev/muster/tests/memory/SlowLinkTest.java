@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A long answer on a slow link. The tests share a cluster and a service, so each removes its instances. */
-@Tag("long")
+@Tag("nightly")
+@Tag("timed")
 @ClusterTest(embedded = true)
 final class SlowLinkTest {
     private static final Shape SHAPE = Shape.LARGE_METADATA;

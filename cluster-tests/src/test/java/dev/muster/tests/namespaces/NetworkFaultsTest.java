@@ -25,7 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Takes one cluster, and clients in all languages, through each {@link Case}. See docs/internals/network-tests.md. */
-@Tag("namespaces")
+@Tag("nightly")
+@Tag("timed")
 @ExtendWith(ProcessLock.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class NetworkFaultsTest {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Commands name the cause if the cluster cannot serve them. */
-@Tag("long")
+@Tag("system")
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class CommandErrorsTest {
     @Test

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 @ClusterTest(badNetwork = true)
 final class CutNetworkTest {
     @Test
-    @Tag("long")
+    @Tag("system")
     void followerWithoutIncomingDataDoesNotDeposeTheLeader(TestCluster cluster) {
         Workload writers = cluster.startWriters(2).awaitMore(50);
         TestNode leader = cluster.awaitLeader();
@@ -48,7 +48,7 @@ final class CutNetworkTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void leaderWithoutIncomingAcknowledgementsStepsDown(TestCluster cluster) {
         Workload writers = cluster.startWriters(2).awaitMore(50);
         Readers readers = Readers.start(cluster);
@@ -71,13 +71,14 @@ final class CutNetworkTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void allNodesCatchUpAfterTheirConnectionsWereReset(TestCluster cluster) {
         breakConnections(cluster, 1);
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
+    @Tag("timed")
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void allNodesCatchUpAfterTheirConnectionsWereResetRepeatedly(TestCluster cluster) {
         // With the Ratis setting append-entries.compose.enabled, one of eight rounds left a follower behind
@@ -103,7 +104,7 @@ final class CutNetworkTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void slowFollowerDoesNotDelayWrites(TestCluster cluster) {
         Workload writers = cluster.startWriters(2).awaitMore(50);
         TestNode leader = cluster.awaitLeader();

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Certificates expire in real time while their connections are open. The nodes and some clients have renewed files. */
-@Tag("long")
+@Tag("system")
 final class ExpiredCertificateTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Nodes that run, accept connections and receive heartbeats, but do not answer any request (gray failures). */
 @ClusterTest(embedded = true, badNetwork = true)
-@Tag("long")
+@Tag("system")
 final class GreyNodeTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

@@ -57,7 +57,7 @@ final class LostReplyTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void retriedWriteIsAppliedOnceByANodeWithAnInstalledSnapshot(TestCluster cluster) {
         Network network = cluster.network();
         MusterClient client = clientBehind(network, cluster);

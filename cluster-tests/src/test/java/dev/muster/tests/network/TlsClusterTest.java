@@ -123,7 +123,8 @@ final class TlsClusterTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
+    @Tag("timed")
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void rollingRestartsEncryptAClusterAndBackWithoutFailedCalls() {
         MusterClient plaintext = connect(false);

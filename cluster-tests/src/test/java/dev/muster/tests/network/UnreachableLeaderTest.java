@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** One follower and a client lose their connection to the leader, while the other follower still reaches it. */
 @ClusterTest(badNetwork = true)
-@Tag("long")
+@Tag("system")
 final class UnreachableLeaderTest {
     private static final Duration LONGEST_GAP = Duration.ofSeconds(4);
 

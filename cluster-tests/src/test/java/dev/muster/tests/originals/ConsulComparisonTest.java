@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
         nodes = 1,
         embedded = true,
         settings = {"consul=on", "consul.registration=on"})
-@Tag("long")
+@Tag("system")
 final class ConsulComparisonTest {
     private static final int HTTP_PORT_OFFSET = 2;
 

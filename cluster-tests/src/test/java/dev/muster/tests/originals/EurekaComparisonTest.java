@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The bridge answers as a real Eureka server does, except for what the manual lists. */
 @ClusterTest(nodes = 1, embedded = true, settings = "eureka=on")
-@Tag("long")
+@Tag("system")
 final class EurekaComparisonTest {
     private static final int HTTP_PORT_OFFSET = 2;
     private static final int RANDOM_STEPS = 200;

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three replicas in this process, with Ratis, disks and sockets. */
-@Tag("long")
+@Tag("integration")
 final class RaftReplicaContractTest extends ReplicaContract {
     private static final String CLUSTER = "3f0c5f0e-6f2b-3f7e-9b1d-000000000001";
     /** A busy machine does not exceed it, so there are only the elections that a case causes. */

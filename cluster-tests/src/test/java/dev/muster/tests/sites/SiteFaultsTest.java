@@ -31,7 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Mirrors as processes, between three sites with TLS. Most of the time passes in waits for {@code stale}. */
-@Tag("slow")
+@Tag("nightly")
+@Tag("timed")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 final class SiteFaultsTest {
     private static final Duration STALE = ofSeconds(30);

@@ -33,7 +33,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The times of the mirror, with TLS and a link that delays each direction by 50 ms. It prints what it measures. */
-@Tag("slow")
+@Tag("nightly")
+@Tag("timed")
 final class SiteTimesTest {
     private static final Duration LEASE = ofSeconds(3);
     private static final String OWN = "127.0.7.1";

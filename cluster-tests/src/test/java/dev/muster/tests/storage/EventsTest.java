@@ -50,14 +50,15 @@ final class EventsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Test
-    @Tag("long")
+    @Tag("system")
     @Timeout(value = 2, unit = TimeUnit.MINUTES)
     void allNodesHaveTheSameEventsAfterKilledLeadersAndAWipedNode(TestCluster cluster) {
         killLeaders(cluster, 2);
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
+    @Tag("timed")
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void allNodesHaveTheSameEventsAfterTenKilledLeadersAndAWipedNode(TestCluster cluster) {
         killLeaders(cluster, 10);
@@ -90,7 +91,8 @@ final class EventsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
+    @Tag("timed")
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void thousandHistoricalListsAreTheSameOnAllNodes(TestCluster cluster) {
         compareHistoricalLists(cluster, 1000);
@@ -166,7 +168,7 @@ final class EventsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void eventPairOfAKilledClientIsClosedByItsNextProcess(TestCluster cluster) {
         EventPair.Name name = new EventPair.Name("host-1", "incident-1");
         JavaChild keeper = JavaChild.start(

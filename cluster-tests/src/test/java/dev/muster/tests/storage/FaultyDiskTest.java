@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
  * Disks that fail, are slow, or lose non-durable data at a power loss. The log segments are small, so that nodes
  * create, close and rename files frequently.
  */
-@Tag("chaos")
+@Tag("system")
+@Tag("timed")
 @ClusterTest(
         badDisks = true,
         settings = {"log.segment=64KiB", "snapshot.entries=500"})

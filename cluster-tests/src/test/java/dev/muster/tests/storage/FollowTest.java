@@ -35,7 +35,7 @@ final class FollowTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Test
-    @Tag("long")
+    @Tag("system")
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void clusterLostUnderLoadIsRestoredToTheLastRevisionOfTheBackup() throws Exception {
         try (TestCluster cluster = TestCluster.named("follow").embedded(true).start()) {

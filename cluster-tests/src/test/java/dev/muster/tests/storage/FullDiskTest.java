@@ -28,7 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Disks that become full, slowly or suddenly. */
-@Tag("chaos")
+@Tag("system")
+@Tag("timed")
 @ClusterTest(settings = {"disk.reserve=32MiB", "log.segment=64KiB"})
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class FullDiskTest {

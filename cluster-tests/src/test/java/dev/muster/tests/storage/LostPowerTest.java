@@ -34,7 +34,8 @@ import org.junit.jupiter.api.Timeout;
  * be in the state or in the log, or the node must have made them durable before they were removed from both. The log is
  * short in this test.
  */
-@Tag("chaos")
+@Tag("system")
+@Tag("timed")
 @ClusterTest(badDisks = true, settings = "log.keep-bytes=0")
 @TestMethodOrder(OrderAnnotation.class)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)

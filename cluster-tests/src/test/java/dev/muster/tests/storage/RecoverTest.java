@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Two of three nodes have lost their disks permanently. */
-@Tag("long")
+@Tag("system")
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 @ExtendWith(ProcessLock.class)
 final class RecoverTest {

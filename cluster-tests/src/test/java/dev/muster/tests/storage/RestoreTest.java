@@ -56,14 +56,15 @@ final class RestoreTest {
     private final Set<Identity> identities = new HashSet<>();
 
     @Test
-    @Tag("long")
+    @Tag("system")
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void twoClustersRestoredFromOneBackupShareNoNewIdentifier() {
         restoreTwice("restore", 40);
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
+    @Tag("timed")
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void twoClustersRestoredFromOneLargeBackupShareNoNewIdentifier() {
         restoreTwice("restore-long", 10_000);

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A client and a keeper keep running while their cluster is lost and restored. One of their endpoints never answers. */
-@Tag("long")
+@Tag("system")
 @ExtendWith(ProcessLock.class)
 final class RestoreWithDeadEndpointTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
         settings = {"snapshot.entries=100", "log.segment=64KiB", "log.keep-bytes=0"})
 final class ReturningNodeTest {
     @Test
-    @Tag("long")
+    @Tag("system")
     void killedFollowerRecoversFromASnapshotWhenTheLogIsPurged(TestCluster cluster) {
         SteadyWrites writes = cluster.startSteadyWrites(500).awaitMore(100);
         TestNode follower = cluster.followers().get(0);
@@ -39,7 +39,7 @@ final class ReturningNodeTest {
     }
 
     @Test
-    @Tag("costly")
+    @Tag("integration")
     void wipedNodeRejoinsAnIdleClusterWithANewStorageId(TestCluster cluster) {
         Workload writers = cluster.startWriters(2).awaitMore(200);
         writers.stop();
@@ -62,7 +62,7 @@ final class ReturningNodeTest {
                         .doesNotContain(before.storageId()));
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void wipedNodeIsAFullMemberAgain(TestCluster cluster) {
         Workload writers = cluster.startWriters(2).awaitMore(100);

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A site is cut off under load, another one takes over with the followed backup, and the lost site returns. */
-@Tag("long")
+@Tag("system")
 @ExtendWith(ProcessLock.class)
 final class StandbyTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

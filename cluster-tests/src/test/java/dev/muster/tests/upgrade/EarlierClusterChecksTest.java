@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@Tag("upgrade")
+@Tag("system")
 @ExtendWith(ProcessLock.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class EarlierClusterChecksTest {

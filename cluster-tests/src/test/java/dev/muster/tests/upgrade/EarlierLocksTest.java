@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A process with the client of release 0.3.0 shares a lock with clients of this release, before and after the upgrade of the nodes. */
-@Tag("upgrade")
+@Tag("nightly")
 @ExtendWith(ProcessLock.class)
 final class EarlierLocksTest {
     private static final Duration SOON = Duration.ofSeconds(60);

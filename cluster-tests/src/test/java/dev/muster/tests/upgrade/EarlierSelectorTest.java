@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Java and the command line give the same answers, whether the node applies a selector, ignores it or refuses it. */
-@Tag("upgrade")
+@Tag("system")
 @ExtendWith(ProcessLock.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class EarlierSelectorTest {

@@ -41,7 +41,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A mirror with nodes and applications of earlier releases. Those of 0.3.0 know nothing of sites. */
-@Tag("slow")
+@Tag("nightly")
+@Tag("timed")
 @ExtendWith(ProcessLock.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class EarlierSitesTest {

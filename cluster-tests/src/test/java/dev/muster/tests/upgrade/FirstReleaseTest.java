@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A cluster that release 0.1.0 has founded accepts nodes of this release, and is upgraded to it in one step. */
-@Tag("upgrade")
+@Tag("nightly")
 @ExtendWith(ProcessLock.class)
 final class FirstReleaseTest {
     private static final String SERVICE = "orders";

@@ -50,7 +50,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A host with each kind of instance goes through maintenance, while each kind of reader follows their service. The checker, one process
  * and one view are those of the previous release. Ports tell the instances apart.
  */
-@Tag("upgrade")
+@Tag("system")
 @ExtendWith(ProcessLock.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class HostMaintenanceTest {

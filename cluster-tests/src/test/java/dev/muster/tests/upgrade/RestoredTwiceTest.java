@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Views, holders and waiters of earlier releases and of this one, at a cluster that is restored. */
-@Tag("upgrade")
+@Tag("system")
 @ExtendWith(ProcessLock.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class RestoredTwiceTest {

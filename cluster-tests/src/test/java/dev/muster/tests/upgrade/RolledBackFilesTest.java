@@ -33,7 +33,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * The previous release reads backups, disk caches and keeper data of this release, as long as the upgrade is not
  * finished.
  */
-@Tag("upgrade")
+@Tag("system")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @ExtendWith(ProcessLock.class)
 final class RolledBackFilesTest {

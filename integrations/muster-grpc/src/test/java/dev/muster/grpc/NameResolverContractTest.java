@@ -204,7 +204,7 @@ final class NameResolverContractTest {
                 .isEqualTo("host.test:" + port);
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void certificatesContainTheServiceOrTheHostOfTheInstance(@TempDir Path folder) throws IOException {
         Path files = folder.resolve("tls");

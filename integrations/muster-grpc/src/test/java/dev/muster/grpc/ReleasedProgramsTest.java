@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code cluster-tests/src/test/resources/recording/programs}.
  */
 @Timeout(60)
-@Tag("long")
+@Tag("system")
 final class ReleasedProgramsTest {
     private static final Path RELEASES = Path.of("../../cluster-tests/src/test/resources/compatibility");
 

@@ -159,6 +159,7 @@ final class MusterLockProviderTest {
         assertThat(isLocked()).isTrue();
     }
 
+    @Tag("integration")
     @Tag("timed")
     @Test
     void lockOfAStoppedHostEndsAfterItsShortestTime() {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.web.client.RestTemplate;
 
 /** Runs an application with the code that Spring generates when it is built, as for a native image. */
-@Tag("long")
+@Tag("system")
 final class AheadOfTimeTest {
     private static final File LOG = new File("target/ahead-of-time.log");
 

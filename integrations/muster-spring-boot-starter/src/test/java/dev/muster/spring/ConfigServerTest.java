@@ -24,7 +24,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /** Runs an application whose configuration comes from a server that it finds in the registry. */
-@Tag("long")
+@Tag("system")
 final class ConfigServerTest {
     @RegisterExtension
     static final MusterExtension muster = new MusterExtension();

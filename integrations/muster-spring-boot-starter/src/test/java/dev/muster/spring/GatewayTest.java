@@ -23,7 +23,7 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestTemplate;
 
 /** Runs Spring Cloud Gateway in front of a service. */
-@Tag("long")
+@Tag("system")
 final class GatewayTest {
     @RegisterExtension
     static final MusterExtension muster = new MusterExtension();

@@ -45,7 +45,7 @@ final class HealthTest {
     @Import(NamedAutoConfigurations.class)
     static class Application {}
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void anApplicationIsListedWhileItIsHealthy(@TempDir Path folder) throws Exception {
         // The disk of a missing folder is full for Actuator.
@@ -68,7 +68,7 @@ final class HealthTest {
         }
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void theDetailsNameTheOwnKeyspacesWithAProblem() {
         ConfigurableApplicationContext application =
@@ -92,7 +92,7 @@ final class HealthTest {
                 .doesNotContain("keyspace ample", "keyspace foreign"));
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void theLastOfTwoQuickChangesOfTheHealthStays() {
         ApplicationRegistration application =
@@ -109,7 +109,7 @@ final class HealthTest {
         }
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void anApplicationServesOnlyIfBothItsHealthAndItsOperatorSaySo() {
         ApplicationRegistration application =
@@ -132,6 +132,7 @@ final class HealthTest {
         muster.await("orders", 1);
     }
 
+    @Tag("integration")
     @Tag("timed")
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
@@ -158,7 +159,7 @@ final class HealthTest {
                 .doesNotContain("\"problem\""));
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void aRefusedRegistrationIsVisible() {
         ConfigurableApplicationContext application =
@@ -167,7 +168,7 @@ final class HealthTest {
                 assertThat(health(application)).contains("\"registration\":\"REFUSED\"", "\"problem\":\"INVALID"));
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void withoutActuatorTheStartFailsAndNamesTheProperty(CapturedOutput output) {
         assertThatThrownBy(() -> applications.run(

@@ -37,7 +37,7 @@ import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
 
 /** Kills an instance while others call it. */
-@Tag("long")
+@Tag("system")
 final class KilledInstanceTest {
     /** The killed instance is in the list for this time. */
     private static final Duration LEASE = Duration.ofSeconds(2);

@@ -83,7 +83,7 @@ final class LoadBalancerTest {
         }
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void hintsApplyInAChainOfTheApplication() {
         register(ServiceInstance.of("orders", "o1"), 1);
@@ -98,7 +98,7 @@ final class LoadBalancerTest {
                 .containsOnly("o2");
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void aZoneInTheMetadataAppliesToAnInstanceWithoutAZone() {
         register(ServiceInstance.of("orders", "o1").zone("a").metadata(Map.of("zone", "b")), 1);
@@ -106,7 +106,7 @@ final class LoadBalancerTest {
         assertThat(calls(run("--muster.zone=b"), 4)).containsOnlyKeys("o2");
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @ParameterizedTest
     @ValueSource(strings = {"reactive", "blocking"})
     void aCanaryGetsNoCallEvenIfAnotherRegistryListsIt(String disabled) {
@@ -134,7 +134,7 @@ final class LoadBalancerTest {
         assertThat(calls(application, 4)).containsOnlyKeys("o2");
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void weightsApplyIfTheApplicationSelectsThem() {
         register(ServiceInstance.of("orders", "o1").weight(100), 1);
@@ -145,7 +145,7 @@ final class LoadBalancerTest {
         assertThat(calls(run(), 8)).containsExactlyInAnyOrderEntriesOf(Map.of("o1", 4L, "o2", 4L));
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void theSameInstanceIsPreferredIfTheApplicationSelectsThat() {
         register(ServiceInstance.of("orders", "o1"), 1);
@@ -154,7 +154,7 @@ final class LoadBalancerTest {
                 .hasSize(1);
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @ParameterizedTest
     @ValueSource(strings = {"default", "zone-preference"})
     void instancesInTheZoneOfTheApplicationArePreferred(String chain) {
@@ -164,7 +164,7 @@ final class LoadBalancerTest {
                 .containsOnlyKeys("o2");
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void anInstanceWhoseHealthCheckFailsIsLeftOut() throws IOException {
         ConfigurableApplicationContext application = applications.run(
@@ -177,7 +177,7 @@ final class LoadBalancerTest {
         assertThat(calls(application, 4)).containsOnlyKeys("healthy");
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @ParameterizedTest
     @ValueSource(strings = {"reactive", "blocking"})
     void anInstanceThatRefusesConnectionsIsLeftOutUnlessItIsTheLast(String disabled) throws IOException {

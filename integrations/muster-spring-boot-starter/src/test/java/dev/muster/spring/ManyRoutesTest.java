@@ -34,7 +34,7 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestTemplate;
 
 /** Runs Spring Cloud Gateway with a route for each of many services. It rebuilds all of them after each heartbeat event. */
-@Tag("long")
+@Tag("system")
 final class ManyRoutesTest {
     private static final int SERVICES = 1_100;
     /** Longer than the time in which the starter notices and announces a new service. */

@@ -49,7 +49,7 @@ final class OtherRegistriesTest {
         await().until(() -> chosenPort(application) == 82);
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void anOutageDoesNotHideOtherRegistries() {
         muster.client().register(ServiceInstance.of("legacy", "l1").endpoint("http", "127.0.0.1", 82));
@@ -62,7 +62,7 @@ final class OtherRegistriesTest {
         await().atMost(Duration.ofSeconds(20)).until(() -> chosenPort(application) == 82);
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void aMissingPermissionHidesNoOtherRegistryAndIsNoEmptyList() {
         AccessAdmin access = muster.client().access();

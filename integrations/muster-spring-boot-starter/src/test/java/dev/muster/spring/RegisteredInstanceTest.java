@@ -57,7 +57,7 @@ final class RegisteredInstanceTest {
         shared.close();
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void aServerWithAPemCertificateIsRegisteredWithHttps(@TempDir Path folder) throws Exception {
         Path certificate = folder.resolve("orders.pem");
@@ -102,7 +102,7 @@ final class RegisteredInstanceTest {
                 .containsEntry("management.port", application.getEnvironment().getProperty("local.management.port"));
     }
 
-    @Tag("long")
+    @Tag("system")
     @ParameterizedTest
     @CsvSource({
         "--server.servlet.context-path=/shop, /shop/actuator",
@@ -121,7 +121,7 @@ final class RegisteredInstanceTest {
         assertThat(output).containsPattern("WARN.*not registered.*muster.discovery.port");
     }
 
-    @Tag("long")
+    @Tag("system")
     @ParameterizedTest
     @CsvSource({
         "--muster.discovery.drain=70s, true",

@@ -96,7 +96,7 @@ final class SpringApplicationsTest {
         }
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void applicationsCallEachOtherByName() {
         run("Orders", "--muster.discovery.instance-id=o1", "--muster.zone=b");
@@ -108,7 +108,7 @@ final class SpringApplicationsTest {
         await().untilAsserted(() -> assertThat(names(caller, 4)).as("near").containsOnly("o2"));
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void noCallFailsDuringARollingRestart() {
         List<ConfigurableApplicationContext> old = List.of(runDraining("orders"), runDraining("orders"));
@@ -137,7 +137,7 @@ final class SpringApplicationsTest {
         muster.await("orders", 2);
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void anApplicationThatStartsDuringAnOutageFindsTheOthers(@TempDir Path folder) {
         run("orders", "--muster.discovery.instance-id=o1");
@@ -151,7 +151,7 @@ final class SpringApplicationsTest {
         muster.restart();
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void discoveryClientsListTheServices() {
         ConfigurableApplicationContext application = run("orders", "--muster.discovery.metadata.team=sales");
@@ -172,7 +172,7 @@ final class SpringApplicationsTest {
         assertThat(blocking.getInstances("unknown")).isEmpty();
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void theStatusIsChangedAndMeasured() {
         ConfigurableApplicationContext application = run("orders");
@@ -192,7 +192,7 @@ final class SpringApplicationsTest {
         assertThat(self.getPort()).isEqualTo(port(application));
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void instancesCanBeWrittenAsJson() {
         muster.client().register(ServiceInstance.of("payments", "p1").endpoint("http", "127.0.0.1", 80));
@@ -202,7 +202,7 @@ final class SpringApplicationsTest {
                 .contains("\"id\":\"p1\"", "\"host\":\"127.0.0.1\"", "\"status\":\"UP\"");
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void grpcChannelsUseTheClientOfTheNewestApplication() {
         ServiceInstance http = ServiceInstance.of("prices", "p1").endpoint("http", "127.0.0.1", 80);
@@ -230,7 +230,7 @@ final class SpringApplicationsTest {
         }
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void springCloudIsNotNeeded() {
         new ApplicationContextRunner()
@@ -245,7 +245,7 @@ final class SpringApplicationsTest {
         assertThat(all("application")).isEmpty();
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void anApplicationStartsWithoutTheRegistry() {
         ConfigurableApplicationContext application =

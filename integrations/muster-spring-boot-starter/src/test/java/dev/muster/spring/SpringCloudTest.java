@@ -132,7 +132,7 @@ final class SpringCloudTest {
         shared.close();
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void anApplicationUsesAnotherRegistryAsWell() {
         ConfigurableApplicationContext application = applications.run(
@@ -144,7 +144,7 @@ final class SpringCloudTest {
                 .isEqualTo("OUT_OF_SERVICE");
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void outOfServiceMeansDraining() {
         muster.await("shared", 1);
@@ -158,13 +158,13 @@ final class SpringCloudTest {
                 .containsExactly(InstanceStatus.DRAINING);
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void anUnknownStatusIsABadRequest() {
         assertThatThrownBy(() -> setStatus(shared, "ASLEEP")).isInstanceOf(HttpClientErrorException.BadRequest.class);
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @ParameterizedTest
     @ValueSource(
             strings = {"spring.cloud.discovery.enabled", "spring.cloud.service-registry.auto-registration.enabled"})
@@ -173,14 +173,14 @@ final class SpringCloudTest {
         assertThat(application.getBean(ApplicationRegistration.class).current()).isEmpty();
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void springCloudLearnsOfTheRegistration() {
         Application application = shared.getBean(Application.class);
         await().untilAsserted(() -> assertThat(application.registrations).hasValue(1));
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void aNewServiceIsAHeartbeat() {
         ConfigurableApplicationContext gateway = run("--muster.discovery.register=false");
@@ -194,7 +194,7 @@ final class SpringCloudTest {
         assertThat(discovery.getServices()).contains("new-service");
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void theLastKnownServicesAreListedDuringAnOutage() {
         DiscoveryClient discovery = run().getBean(DiscoveryClient.class);
@@ -209,7 +209,7 @@ final class SpringCloudTest {
                         Stream.generate(discovery::getServices).limit(80).allMatch(names -> names.contains("orders")));
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void theLoadBalancerAsksOtherDiscoveryClientsForOtherServices() {
         assertThat(shared.getBean(LoadBalancerClient.class).choose("legacy").getUri())

@@ -15,7 +15,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 
 /** Checks the warning of an application that its keeper registers, too. */
-@Tag("long")
+@Tag("system")
 @ExtendWith(OutputCaptureExtension.class)
 final class UnderKeeperTest {
     @RegisterExtension

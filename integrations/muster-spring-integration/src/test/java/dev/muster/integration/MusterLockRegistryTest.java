@@ -308,6 +308,7 @@ final class MusterLockRegistryTest {
         assertThatThrownBy(lock::newCondition).isInstanceOf(UnsupportedOperationException.class);
     }
 
+    @Tag("integration")
     @Tag("timed")
     @Test
     void attemptWithATimeEndsInTimeWhileTheRegistryIsDown() throws Exception {

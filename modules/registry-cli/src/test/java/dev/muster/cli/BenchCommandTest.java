@@ -35,7 +35,7 @@ final class BenchCommandTest {
                 .allMatch(LookupQuery.class::isInstance);
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void newInstancesAreRegisteredOnceAndRemoved() {
         Run run = shell.run("bench", "--work", "register-new", "--time", "1m", "-w", "json");

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The keys for variables, users and signals, and the accidents of logs, with real processes. */
-@Tag("long")
+@Tag("integration")
 @Timeout(180)
 final class LaunchKeysTest {
     private TestHost host;

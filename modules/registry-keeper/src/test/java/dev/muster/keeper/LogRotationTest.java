@@ -37,7 +37,7 @@ final class LogRotationTest {
         host.close();
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void logOfARunningUnitIsBoundedAndLosesNoLineAlsoUnderTheNextKeeper() throws Exception {
         // The unit prints half of the lines, waits for this file, and prints the rest.

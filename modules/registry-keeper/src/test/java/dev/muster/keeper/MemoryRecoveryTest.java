@@ -93,7 +93,7 @@ final class MemoryRecoveryTest {
         assertBundleComplete(incidents.get(0).split(" ", -1)[1]);
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void bundleShowsNoValueOfAFileOfVariables() throws Exception {
         Path file = host.script("variables", "JAVA_TOOL_OPTIONS='-Dpassword=open-sesame -ea'");
@@ -116,7 +116,7 @@ final class MemoryRecoveryTest {
         }
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void deeperStackIsGivenToTheNextAndRememberedByTheNextKeeper() throws Exception {
         unit("auto", 3, "0s");
@@ -137,7 +137,7 @@ final class MemoryRecoveryTest {
                 .hasSize(1);
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void atTheMaximumTheProcessGoesOnAndTheReasonIsTold() throws Exception {
         unit("auto", 0, "0s");
@@ -157,7 +157,7 @@ final class MemoryRecoveryTest {
         assertThat(host.status("orders").get("memoryIncident").getAsString()).isEmpty();
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void jvmThatIsNotReplacedLeavesAHeapDumpAlsoUnderTheNextKeeper() throws Exception {
         Path door = Files.createFile(host.manifests().resolve("door"));
@@ -181,7 +181,7 @@ final class MemoryRecoveryTest {
                 .anySatisfy(line -> assertThat(line).startsWith("PROCESS_HUNG").endsWith(id));
     }
 
-    @Tag("slow")
+    @Tag("nightly")
     @Test
     void jvmThatHasAnsweredOnceIsNotKilledDuringASlowBundle() throws Exception {
         launcher = JAVA + ", -Xmx512m";
@@ -212,7 +212,7 @@ final class MemoryRecoveryTest {
         }
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void unitWithAFixedPortIsStoppedBeforeTheLargerOneStarts() throws Exception {
         unit(Integer.toString(FreePorts.next()), 3, "0s");
@@ -229,7 +229,7 @@ final class MemoryRecoveryTest {
         assertThat(host.incidents("orders").get(1)).contains("OK: pid " + next);
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void keeperThatIsKilledAtEachStepCompletesTheReplacement() throws Exception {
         Random random = new Random(Seeds.of("test.seed"));
@@ -264,7 +264,7 @@ final class MemoryRecoveryTest {
                 .contains("OK: pid " + next + " serves with -Xmx56m, pid " + old);
     }
 
-    @Tag("slow")
+    @Tag("nightly")
     @Test
     void probeThatFailsWhileTheKeeperMeasuresTheHeapShowsNoHang() throws Exception {
         Path folder = host.manifests();
@@ -309,7 +309,7 @@ final class MemoryRecoveryTest {
         }
     }
 
-    @Tag("long")
+    @Tag("system")
     @ParameterizedTest
     @ValueSource(strings = {"KILL", "STOP"})
     void successorStaysIfTheOldProcessEndsOrHangs(String signal) throws Exception {
@@ -324,7 +324,7 @@ final class MemoryRecoveryTest {
         assertThat(flags(second)).contains("MaxHeapSize=" + (56L << 20));
     }
 
-    @Tag("long")
+    @Tag("system")
     @ParameterizedTest
     @ValueSource(strings = {"-Xmx96m", "-Xms96m -Xmx96m"})
     void sizeThatTheOperatorWritesIntoAScriptWins(String options) throws Exception {
@@ -346,7 +346,7 @@ final class MemoryRecoveryTest {
         assertThat(host.incidents("orders")).hasSize(2);
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void jvmThatExitsAtItsErrorGetsALargerHeapUntilAReset() throws Exception {
         launcher += ", '-XX:+ExitOnOutOfMemoryError'";
@@ -372,7 +372,7 @@ final class MemoryRecoveryTest {
                 .collect(Collectors.joining(", "));
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void processDrainsWhileItsSuccessorServesAndServesAgainIfThatEnds() throws Exception {
         unit("auto", 3, "10m");
@@ -396,7 +396,7 @@ final class MemoryRecoveryTest {
         assertThat(host.incidents("orders").get(1)).contains("FAILED: ", "the old one serves again");
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void operatorsStopEndsBothProcesses() throws Exception {
         long old = startUnreadySecondProcess();

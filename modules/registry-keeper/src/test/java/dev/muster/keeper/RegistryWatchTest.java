@@ -34,7 +34,7 @@ final class RegistryWatchTest {
         host.close();
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void registryThatCannotBeReachedIsShownWithTheEndpointsThatWereTried() throws Exception {
         int port = FreePorts.next();

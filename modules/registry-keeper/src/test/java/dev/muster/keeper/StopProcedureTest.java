@@ -43,7 +43,7 @@ final class StopProcedureTest {
         assertOrderlyStop("%s 0.2", "stop: [/bin/false]");
     }
 
-    @Tag("long")
+    @Tag("integration")
     @Test
     void programBelowAScriptWithATrapGetsItsSignal() throws Exception {
         assertOrderlyStop("trap 'echo trapped' TERM; %s 0.2 | cat", "grace: 6s");
@@ -54,7 +54,7 @@ final class StopProcedureTest {
         assertOrderlyStop("%s 0.2 | cat", "grace: 1m");
     }
 
-    @Tag("long")
+    @Tag("integration")
     @Test
     void programBelowRunuserGetsItsWholeGrace() throws Exception {
         assumeTrue(

@@ -325,7 +325,7 @@ final class UnitKeeperTest {
                         "_");
     }
 
-    @Tag("long")
+    @Tag("integration")
     @Test
     void keeperWithARegistryTellsTheUnitItsService() throws Exception {
         host.unit(
@@ -344,7 +344,7 @@ final class UnitKeeperTest {
         }
     }
 
-    @Tag("long")
+    @Tag("integration")
     @Test
     void wordsThatTheLocaleLacksAreRefusedAndNotChanged() throws Exception {
         host.unit("orders", "argv: [/bin/sh, -c, 'echo \"$1\"; exec sleep 1000', sh, Köln]");

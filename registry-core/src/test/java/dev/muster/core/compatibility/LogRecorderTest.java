@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
  * path. It gets one folder for each feature level. A level is frozen, so a log that a release has
  * recorded at that level is not recorded again. Without FOLDER the tests only check that the logs cover everything.
  */
-@Tag("long")
+@Tag("system")
 final class LogRecorderTest {
     /** Reasons that only the server uses, and the one for a bug in the core. */
     private static final Set<Reason> OTHER_REASONS = EnumSet.of(

@@ -34,7 +34,7 @@ final class RecordedLogTest {
         return tests(COSTLY.negate());
     }
 
-    @Tag("long")
+    @Tag("integration")
     @TestFactory
     Stream<DynamicTest> costlyLogGivesTheSameResultsEventsAndStates() throws IOException {
         return tests(COSTLY);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(Hang.SECONDS)
-@Tag("long")
+@Tag("system")
 final class MajorityCheckTest {
     private static final Identity SELF =
             new Identity("n1", "00000000000000a1", "main", "cluster-1", Identity.Phase.MEMBER, List.of());

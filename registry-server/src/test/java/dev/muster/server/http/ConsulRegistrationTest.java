@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The calls with which clients of Consul register themselves. The host of the node is 10.0.0.1. */
-@Tag("long")
+@Tag("integration")
 final class ConsulRegistrationTest {
     private static final String AGENT = "/v1/agent/";
     private static final String FROM = "X-Forwarded-For";

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real replicas, of which one or all have a damaged copy of a log entry. */
-@Tag("long")
+@Tag("system")
 @Timeout(Hang.SECONDS)
 final class DamagedEntryTest {
     @TempDir

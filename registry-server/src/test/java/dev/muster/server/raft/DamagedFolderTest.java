@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * the folder and name the damage, or start with correct data. {@code -Ddamage.seed} repeats a run.
  * {@code -Ddamage.each} sets how often each kind of file is damaged in each of the two ways.
  */
-@Tag("chaos")
+@Tag("system")
 @Timeout(value = 2, unit = TimeUnit.HOURS)
 final class DamagedFolderTest {
     private static final Logger LOG = LoggerFactory.getLogger(DamagedFolderTest.class);

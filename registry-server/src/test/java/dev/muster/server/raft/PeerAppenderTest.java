@@ -60,7 +60,7 @@ final class PeerAppenderTest {
         }
     }
 
-    @Tag("long")
+    @Tag("integration")
     @Test
     void entriesThatWereLostInASilenceAreSentAnewWhenItEnds() throws Exception {
         try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.shortTimeouts())) {
@@ -105,7 +105,7 @@ final class PeerAppenderTest {
     }
 
     /** Otherwise the missing entries would be read for each attempt, and the cost would grow with the write load. */
-    @Tag("long")
+    @Tag("integration")
     @Test
     void newEntriesDoNotHastenTheNextTryAtAFollowerThatTakesNone() throws Exception {
         try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.options())) {
@@ -125,7 +125,7 @@ final class PeerAppenderTest {
         }
     }
 
-    @Tag("long")
+    @Tag("integration")
     @Test
     void idleLeaderSendsWhatAFollowerHasLost() throws Exception {
         try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.options())) {
@@ -164,7 +164,7 @@ final class PeerAppenderTest {
         }
     }
 
-    @Tag("long")
+    @Tag("integration")
     @Test
     void leaderPausesWhileAFollowerRejectsTheSameEntries() throws Exception {
         try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.options())) {
@@ -200,7 +200,7 @@ final class PeerAppenderTest {
     }
 
     /** Otherwise no other node could join: Ratis checks joining nodes only while nothing is written. */
-    @Tag("long")
+    @Tag("integration")
     @Test
     void newcomerThatFallsSilentIsGivenUpThoughWritesGoOn() throws Exception {
         try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.shortTimeouts())) {

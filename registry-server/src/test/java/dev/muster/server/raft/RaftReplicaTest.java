@@ -57,7 +57,7 @@ final class RaftReplicaTest {
         }
     }
 
-    @Tag("long")
+    @Tag("integration")
     @Test
     void followerAcceptsEntriesAfterAFailedAppend() throws Exception {
         try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.options())) {
@@ -87,7 +87,7 @@ final class RaftReplicaTest {
         }
     }
 
-    @Tag("long")
+    @Tag("integration")
     @Test
     void leaderThatRemovesItselfEndsAsARemovedNode() throws Exception {
         try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.options())) {
@@ -143,6 +143,7 @@ final class RaftReplicaTest {
     }
 
     /** A leader steps down after the longest election timeout without a majority. */
+    @Tag("integration")
     @Tag("timed")
     @Test
     void isolatedLeaderUnderSteadyWritesGivesUpLeadership() throws Exception {
@@ -179,7 +180,7 @@ final class RaftReplicaTest {
         }
     }
 
-    @Tag("long")
+    @Tag("integration")
     @Test
     void nodeThatWasAwayForLongerThanTheLogGetsASnapshot() throws Exception {
         try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.options(1_000_000, 0))) {
@@ -218,7 +219,7 @@ final class RaftReplicaTest {
         }
     }
 
-    @Tag("long")
+    @Tag("integration")
     @Test
     void stateHashesOfAllNodesAreEqualAlsoAfterASnapshotInstallation() throws Exception {
         try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.options(1_000_000, 0))) {
@@ -274,7 +275,7 @@ final class RaftReplicaTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("integration")
     void restartedNodeAppliesItsCommittedEntriesWithoutALeader() throws Exception {
         try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.options())) {
             int leader = group.awaitLeader();
@@ -286,7 +287,7 @@ final class RaftReplicaTest {
         }
     }
 
-    @Tag("long")
+    @Tag("integration")
     @Test
     void allNodesGetOtherAddressesByTheirConfiguration() throws Exception {
         try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.options())) {
@@ -308,7 +309,7 @@ final class RaftReplicaTest {
         }
     }
 
-    @Tag("long")
+    @Tag("integration")
     @Test
     void emptyDiskIsLetInUnderItsNewStorageIdOnAnIdleCluster() throws Exception {
         try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.options())) {

@@ -63,7 +63,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Callers without a certificate, at a node that requires TLS. The principal "admin" has a certificate and a token. */
-@Tag("long")
+@Tag("system")
 final class AnonymousXdsTest {
     private static final String XDS =
             AggregatedDiscoveryServiceGrpc.getStreamAggregatedResourcesMethod().getFullMethodName();

@@ -309,7 +309,7 @@ final class MetricsTest {
     }
 
     /** Runs the tests of the rules with their own tool. Skipped if it is not on the path. */
-    @Tag("long")
+    @Tag("system")
     @Test
     void rulesFireInTheDescribedCasesOnly() throws IOException, InterruptedException {
         String program = Arrays.stream(System.getenv("PATH").split(File.pathSeparator))

@@ -63,7 +63,7 @@ final class RpcServerTest {
         assertThat(node.failures).isEmpty();
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void idleSocketsNeitherBlockOthersNorStayForEver() throws IOException {
         List<Socket> idle = new ArrayList<>();
@@ -242,7 +242,7 @@ final class RpcServerTest {
         assertThat(refused.getStatus().getCode()).isEqualTo(io.grpc.Status.Code.UNIMPLEMENTED);
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void aLeaseEndsWithoutKeepAlivesAndLivesWithThem() {
         long silent = grant(3_000);

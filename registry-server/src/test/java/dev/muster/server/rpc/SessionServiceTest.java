@@ -436,7 +436,7 @@ final class SessionServiceTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void streamWhoseClientDoesNotReadIsEndedInsteadOfKeepingAllNotices() throws Exception {
         Client owner = opened();
         ManagedChannel stalled = NettyChannelBuilder.forTarget(node.address())

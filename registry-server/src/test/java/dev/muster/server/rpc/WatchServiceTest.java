@@ -81,6 +81,7 @@ final class WatchServiceTest {
         assertThat(second.take().getDelta().getRemovedList()).containsExactly("a");
     }
 
+    @Tag("integration")
     @Tag("timed")
     @Test
     void progressComesWithinFiveSeconds() {
@@ -94,7 +95,7 @@ final class WatchServiceTest {
         assertThat(progress.getProgress().getHeader().getAgeMillis()).isBetween(0L, 2_000L);
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void aReaderThatStopsReadingGetsFewerAndLargerDeltas() {
         CompletableFuture<ClientCallStreamObserver<WatchRequest>> started = new CompletableFuture<>();

@@ -77,7 +77,7 @@ final class QuarantineTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void anySetOfMovesIsFinishedByTheNextStart() throws IOException {
         for (int moved = 0; moved < 1 << Quarantine.CONTENT.size(); moved++) {
             assertFinished(moved);

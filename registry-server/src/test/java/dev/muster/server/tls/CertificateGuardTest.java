@@ -68,7 +68,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The three ports of a node whose clock the test sets. */
-@Tag("long")
+@Tag("system")
 @Timeout(Hang.SECONDS)
 @ParameterizedClass
 @EnumSource(

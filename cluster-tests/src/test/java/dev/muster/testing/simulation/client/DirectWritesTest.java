@@ -97,7 +97,7 @@ final class DirectWritesTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("integration")
     void retryAfter20000WritesHasAnUnknownOutcomeAndIsNotExecuted() {
         SimulatedCluster cluster = found(AutomaticKey.FEATURE_LEVEL);
         CompletableFuture<WriteResult> write = createAndLoseResponse();

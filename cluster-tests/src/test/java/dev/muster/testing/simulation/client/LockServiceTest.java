@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Promises of locks that random runs seldom put to the test. */
-@Tag("long")
+@Tag("integration")
 final class LockServiceTest {
     private static final List<Member> MEMBERS = Stream.of("n1", "n2", "n3")
             .map(name -> new Member(name, name + ":7400"))

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What checkers decide, one case each, in virtual time. For target 1, beta is the first checker. */
-@Tag("costly")
+@Tag("integration")
 final class CheckerDecisionsTest {
     private static final CheckProblem ILL = CheckProblem.http(503);
     /** every + 4 * timeout + 3 s */

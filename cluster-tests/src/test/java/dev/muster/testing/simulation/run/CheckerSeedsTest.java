@@ -31,7 +31,7 @@ final class CheckerSeedsTest {
     private final long firstSeed = Seeds.of("simulation.seed");
 
     @Test
-    @Tag("long")
+    @Tag("integration")
     @Timeout(value = 12, unit = TimeUnit.HOURS)
     void manySeedsPass() {
         for (long seed = firstSeed; seed < firstSeed + Integer.getInteger("simulation.seeds", 200); seed++) {

@@ -49,14 +49,14 @@ import org.junit.jupiter.api.Timeout;
 final class CrashSeedsTest {
     private final Set<Suspicion> reached = ConcurrentHashMap.newKeySet();
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void seedsPass() {
         SeededRuns.run(6, scheduler -> new Course(scheduler).run());
     }
 
     @Test
-    @Tag("long")
+    @Tag("integration")
     @Timeout(value = 12, unit = TimeUnit.HOURS)
     void manySeedsPass() {
         SeededRuns.run(100, scheduler -> new Course(scheduler).run());

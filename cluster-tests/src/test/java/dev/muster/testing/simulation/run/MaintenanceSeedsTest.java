@@ -52,14 +52,14 @@ final class MaintenanceSeedsTest {
 
     private final Multiset<String> reached = ConcurrentHashMultiset.create();
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void seedsPass() {
         run(10);
     }
 
     @Test
-    @Tag("long")
+    @Tag("integration")
     @Timeout(value = 12, unit = TimeUnit.HOURS)
     void manySeedsPass() {
         run(100);

@@ -36,7 +36,7 @@ final class MirrorSeedsTest {
     private final long firstSeed = Seeds.of("simulation.seed");
 
     @Test
-    @Tag("long")
+    @Tag("integration")
     @Timeout(value = 12, unit = TimeUnit.HOURS)
     void manySeedsPass() {
         for (long seed = firstSeed; seed < firstSeed + Integer.getInteger("simulation.seeds", 20); seed++) {

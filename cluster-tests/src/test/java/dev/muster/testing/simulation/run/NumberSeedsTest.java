@@ -61,7 +61,7 @@ final class NumberSeedsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("integration")
     @Timeout(value = 12, unit = TimeUnit.HOURS)
     void manySeedsPass() {
         run(200);

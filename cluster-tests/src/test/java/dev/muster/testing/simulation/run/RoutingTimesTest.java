@@ -68,7 +68,7 @@ final class RoutingTimesTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("long")
+    @Tag("integration")
     void writesGoOn(Case fault) {
         forSeeds(false, fleet -> {
             fleet.inject(fault);
@@ -78,7 +78,7 @@ final class RoutingTimesTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("long")
+    @Tag("integration")
     void writesGoOnBehindALoadBalancer(Case fault) {
         forSeeds(true, fleet -> {
             fleet.inject(fault);

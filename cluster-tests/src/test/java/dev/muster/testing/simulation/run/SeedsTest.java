@@ -15,20 +15,20 @@ final class SeedsTest {
     private final long firstSeed = Seeds.of("simulation.seed");
 
     @Test
-    @Tag("costly")
+    @Tag("integration")
     void seedsPass() {
         run(40);
     }
 
     @Test
-    @Tag("long")
+    @Tag("integration")
     @Timeout(value = 12, unit = TimeUnit.HOURS)
     void manySeedsPass() {
         run(500);
     }
 
     @Test
-    @Tag("costly")
+    @Tag("integration")
     void seedGivesTheSameTraceTwice() {
         for (long seed = firstSeed; seed < firstSeed + 2; seed++) {
             Run first = Run.of(seed, true);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Checks which changes of the registry lead to a heartbeat event. */
-@Tag("long")
+@Tag("system")
 final class ReportedChangesTest {
     private static final int MAX_LISTS = 2;
     private static final Duration PAUSE = Duration.ofMillis(20);

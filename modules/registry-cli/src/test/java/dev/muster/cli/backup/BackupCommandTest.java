@@ -121,7 +121,7 @@ final class BackupCommandTest {
     }
 
     /** Standard output is named by a link in a temporary folder, so that the test is safe with any release. */
-    @Tag("long")
+    @Tag("system")
     @ParameterizedTest
     @ValueSource(strings = {"-", "stdout"})
     void standardOutputHasTheBackupAndNothingElse(String target) throws IOException, InterruptedException {

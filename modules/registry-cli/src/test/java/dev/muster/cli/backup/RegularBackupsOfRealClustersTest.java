@@ -32,7 +32,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(90)
-@Tag("costly")
+@Tag("integration")
 final class RegularBackupsOfRealClustersTest {
     @RegisterExtension
     private final TestRegistry first = TestRegistry.own();

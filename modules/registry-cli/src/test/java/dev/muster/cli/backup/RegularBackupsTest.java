@@ -69,7 +69,7 @@ final class RegularBackupsTest {
         running.join();
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void aBackupIsSavedAndReportedAndTheOldestIsDeleted() throws IOException {
         save("2026-01-01T000000Z");
@@ -94,7 +94,7 @@ final class RegularBackupsTest {
         assertThat(shell.muster.registration.join().closed).isTrue();
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void afterAStartNothingIsSavedBeforeItIsDue() throws IOException {
         Path young = save(name(Instant.now().minusSeconds(3600)));
@@ -106,7 +106,7 @@ final class RegularBackupsTest {
         assertThat(files()).containsExactly(young);
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void aBackupWithATimeInTheFutureDoesNotReplaceTheNewOne() throws IOException {
         Path old = save("2026-01-01T000000Z");
@@ -121,7 +121,7 @@ final class RegularBackupsTest {
     }
 
     /** After a clock was set back, it reaches the time of a backup that is older than those with earlier names. */
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void onlyANewBackupReplacesOthers() throws IOException {
         Path earlier = save(name(Instant.now().minusSeconds(7200)));
@@ -134,7 +134,7 @@ final class RegularBackupsTest {
     }
 
     /** The same holds on the first day after a restore, which also starts another epoch. */
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void backupsOfAnotherClusterAreNeitherReportedNorDeleted() throws IOException {
         Path own = save("2026-01-01T000000Z");
@@ -152,7 +152,7 @@ final class RegularBackupsTest {
                 .contains("warning: " + folder + ": 2 backups of another cluster or epoch");
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void aClusterThatReplacesTheFormerOneIsSavedAtOnce() throws IOException {
         run("--keep", "1");
@@ -170,7 +170,7 @@ final class RegularBackupsTest {
         assertThat(next).hasBinaryContent(SampleBackup.bytes(OTHER_EPOCH));
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void aClusterThatCannotBeSavedHasNoGoodBackupOfTheFormerOne() {
         run();
@@ -185,7 +185,7 @@ final class RegularBackupsTest {
         assertThat(metadata(awaitReport(InstanceStatus.DOWN))).doesNotContainKeys("last-good", "revision");
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void theLastGoodBackupIsRegisteredWithoutALease() {
         run();
@@ -204,7 +204,7 @@ final class RegularBackupsTest {
     }
 
     /** Counts rounds instead of seconds: one starts in each interval, and the first one after the damage has to report it. */
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void damageBetweenTwoRoundsIsReportedByTheNextOne() throws IOException {
         run("--every", "1s");
@@ -219,7 +219,7 @@ final class RegularBackupsTest {
         assertThat(metadata(reports.get(before + 1)).get("problem")).contains("not a complete backup");
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void theNextBackupIsSavedAfterTheInterval() {
         run("--every", "1s");
@@ -231,7 +231,7 @@ final class RegularBackupsTest {
                         >= 2);
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void aBackupThatWasDamagedLaterIsReportedUntilItIsRemoved() throws IOException {
         save("2025-12-31T000000Z");
@@ -251,7 +251,7 @@ final class RegularBackupsTest {
         await().atMost(LONGEST_WAIT).until(() -> files().size() == 1);
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void aMissingPermissionIsReportedUntilItIsGranted() {
         shell.muster.refusal = FakeMuster.refused(Reason.PERMISSION_DENIED, "backup lacks the permission BACKUP");
@@ -265,7 +265,7 @@ final class RegularBackupsTest {
         awaitReport(InstanceStatus.UP);
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void aFolderThatIsNotMountedIsReportedUntilItIs() throws IOException {
         Files.delete(folder);
@@ -278,7 +278,7 @@ final class RegularBackupsTest {
     }
 
     /** A limit for the size of files stands for the full disk, because it needs no root. */
-    @Tag("long")
+    @Tag("system")
     @Test
     void aFullDiskIsReported() throws IOException {
         Process process = new ProcessBuilder(
@@ -319,7 +319,7 @@ final class RegularBackupsTest {
         }
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void aProgramThatFailsIsReportedAndGetsTheBackupAgain() throws IOException {
         Path program = program("[ -e " + root + "/mounted ] || exit 9; cp \"$1\" " + root + "/mounted");
@@ -337,7 +337,7 @@ final class RegularBackupsTest {
         assertThat(files()).hasSize(1);
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void aProgramThatHangsIsKilledAndReported() throws IOException {
         run("--every", "1s", "--then", program("sleep 1000").toString());
@@ -345,7 +345,7 @@ final class RegularBackupsTest {
         assertThat(metadata(firstReport()).get("problem")).contains("killed", "1.0s");
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void aDiskThatHangsIsReportedUntilItContinues() {
         shell.muster.disk = new CompletableFuture<>();
@@ -372,7 +372,7 @@ final class RegularBackupsTest {
         awaitReport(InstanceStatus.UP);
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void whatAKilledProcessHasLeftIsDeleted() throws IOException {
         Files.createDirectory(folder.resolve(".muster-trial-restore"));
@@ -384,7 +384,7 @@ final class RegularBackupsTest {
         assertThat(files()).singleElement().asString().endsWith("Z.backup");
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void anotherProcessForTheSameFolderReplacesThisOne() {
         run();
@@ -396,7 +396,7 @@ final class RegularBackupsTest {
         assertThat(running.join().messages()).contains("another 'muster backup run'");
     }
 
-    @Tag("costly")
+    @Tag("integration")
     @Test
     void invalidOptionsAreRefusedAtOnce() {
         for (List<String> options :

@@ -76,7 +76,7 @@ final class SecretsTest {
                         """));
     }
 
-    @Tag("long")
+    @Tag("system")
     @ParameterizedTest
     @ValueSource(
             strings = {

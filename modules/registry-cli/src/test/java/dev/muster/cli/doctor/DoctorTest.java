@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Plants one problem after the other on a healthy host. */
-@Tag("costly")
+@Tag("integration")
 final class DoctorTest {
     @TempDir
     private Path folder;

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Damages a random folder of service files in ordinary ways, and applies it with {@code --prune --keep-services}. */
-@Tag("long")
+@Tag("system")
 final class DamagedServiceFilesTest {
     private static final List<String> FILES = List.of("a.yaml", "b.yaml", "c.yaml");
     private static final List<String> SERVICES = List.of("cache", "db", "pay", "web");

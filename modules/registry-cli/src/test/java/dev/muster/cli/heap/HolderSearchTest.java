@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class HolderSearchTest {
     private static final long HEAP = 256 << 20;
 
-    @Tag("long")
+    @Tag("system")
     @ParameterizedTest
     @MethodSource("jdks")
     @Timeout(120)

@@ -81,7 +81,7 @@ final class WatchTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("system")
     void oldListIsToldOnceAndItsRenewalToo() {
         CompletableFuture<Run> running = watch();
         registry.server.stop();

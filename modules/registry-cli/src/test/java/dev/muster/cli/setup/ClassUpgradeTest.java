@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 final class ClassUpgradeTest {
-    @Tag("long")
+    @Tag("system")
     @Test
     void eachClassOfPicocliHasTheNewFormatAndPassesTheVerifier(@TempDir Path folder) throws Exception {
         Path copy = folder.resolve("copy.jar");

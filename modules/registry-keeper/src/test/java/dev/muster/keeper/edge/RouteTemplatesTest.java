@@ -60,7 +60,7 @@ final class RouteTemplatesTest {
         assertThat(yaml("envoy", List.of())).contains("lb_endpoints=[]");
     }
 
-    @Tag("long")
+    @Tag("system")
     @ParameterizedTest
     @ValueSource(strings = {"haproxy", "caddy"})
     void theProxyAcceptsItsFile(String name) throws IOException {

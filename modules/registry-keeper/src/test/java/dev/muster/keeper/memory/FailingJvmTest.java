@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real JVMs that end, answer nothing, or run below a script. */
-@Tag("long")
+@Tag("system")
 final class FailingJvmTest {
     private static final Path JDK = ChildJvm.jdks().get(0);
     private static final String CAUSE = "HEAP in " + HeapUser.class.getName() + ".allocateTooMuch";

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Real JVMs with G1 and 2 GB, whose histograms cause long pauses. {@code -Dhealthy.seconds} sets the duration. */
-@Tag("slow")
+@Tag("nightly")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class LargeHeapTest {
     private static final Duration HEALTHY = Duration.ofSeconds(Long.getLong("healthy.seconds", 120));

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@Tag("costly")
+@Tag("integration")
 final class MemoryProbeTest {
     @ParameterizedTest
     @MethodSource("dev.muster.keeper.memory.ChildJvm#jdks")

@@ -60,7 +60,7 @@ final class MemoryWatchTest {
 
     @ParameterizedTest
     @MethodSource("jdks")
-    @Tag("costly")
+    @Tag("integration")
     void eachKindOfErrorIsSeenThoughTheProgramHidesIt(Path jdk) {
         try (ChildJvm child = ChildJvm.start(jdk, folder, ChildJvm.WATCHED);
                 MemoryWatch watch = watch(child, WatchMark.NONE)) {
@@ -80,7 +80,7 @@ final class MemoryWatchTest {
         }
     }
 
-    @Tag("long")
+    @Tag("system")
     @ParameterizedTest
     @MethodSource("jdks")
     void errorsThatEndTheirThreadAreSeenWithClassAndMethod(Path jdk) {
@@ -101,7 +101,7 @@ final class MemoryWatchTest {
         }
     }
 
-    @Tag("long")
+    @Tag("system")
     @ParameterizedTest
     @MethodSource("jdks")
     void fullMetaspaceIsRecognizedAsTheFirstErrorOfAJvm(Path jdk) {
@@ -115,7 +115,7 @@ final class MemoryWatchTest {
         }
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void errorOfAnotherProcessInTheLogIsNotReported() throws IOException {
         try (ChildJvm child = ChildJvm.start(jdks().get(0), folder, ChildJvm.WATCHED);
@@ -133,7 +133,7 @@ final class MemoryWatchTest {
         }
     }
 
-    @Tag("long")
+    @Tag("system")
     @ParameterizedTest
     @MethodSource("jdks")
     void jvmThatWasStartedWithoutOurOptionsIsWatchedAndNothingIsLeftBehind(Path jdk) throws IOException {
@@ -148,7 +148,7 @@ final class MemoryWatchTest {
         }
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void whatHappenedWhileNobodyWatchedIsReportedOnceToTheNextWatch() {
         try (ChildJvm child = ChildJvm.start(jdks().get(0), folder, ChildJvm.WATCHED)) {
@@ -167,7 +167,7 @@ final class MemoryWatchTest {
         }
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void stoppedJvmHoldsUpNobodyAndIsSeenAgainWhenItGoesOn() {
         try (ChildJvm child = ChildJvm.start(jdks().get(0), folder, ChildJvm.WATCHED);
@@ -182,7 +182,7 @@ final class MemoryWatchTest {
         }
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void killedJvmHasNoErrorAndKeepsItsFacts() {
         try (ChildJvm child = ChildJvm.start(jdks().get(0), folder, ChildJvm.WATCHED);
@@ -221,7 +221,7 @@ final class MemoryWatchTest {
         }
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void anotherProcessOfThePidIsNotAsked() {
         try (ChildJvm child = ChildJvm.start(jdks().get(0), folder, ChildJvm.WATCHED)) {
@@ -238,7 +238,7 @@ final class MemoryWatchTest {
         return jdks().stream();
     }
 
-    @Tag("slow")
+    @Tag("nightly")
     @ParameterizedTest
     @MethodSource("jdksOfTrials")
     void timesFromTheErrorToItsReport(Path jdk) throws IOException {
@@ -266,7 +266,7 @@ final class MemoryWatchTest {
         }
     }
 
-    @Tag("slow")
+    @Tag("nightly")
     @ParameterizedTest
     @MethodSource("jdksOfTrials")
     void timesWhileFourThreadsRunOutOfHeapAgainAndAgain(Path jdk) {

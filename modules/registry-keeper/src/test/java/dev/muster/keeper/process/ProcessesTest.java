@@ -15,7 +15,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 @EnabledOnOs(OS.LINUX)
-@Tag("long")
+@Tag("integration")
 final class ProcessesTest {
     private static final String PYTHON = "/usr/bin/python3";
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -98,6 +98,7 @@ final class RunningCheckerTest {
         return this.<AutoCloseable>closedLater(() -> server.shutdownNow().awaitTermination());
     }
 
+    @Tag("integration")
     @Tag("timed")
     @ParameterizedTest
     @CsvSource({"tcp, tcp", "http, http", "http, https", "grpc, grpc"})
@@ -121,7 +122,7 @@ final class RunningCheckerTest {
         await().until(this::listed, List.of("one UP")::equals);
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void logHasTheTextOfATlsErrorOnce(@TempDir Path folder) throws IOException {
         TargetCertificate certificate = TargetCertificate.create(folder, "db.test");
@@ -141,7 +142,7 @@ final class RunningCheckerTest {
                 .contains("db.test");
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void listenerOutsideTheRulesCountsNoConnection() throws IOException {
         ScriptedTarget outside = closedLater(ScriptedTarget.of(sends(OK)));

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The calls by HTTPS, against a scripted server. */
-@Tag("long")
+@Tag("system")
 @Timeout(120)
 final class ApiServerTest {
     private static final String SLICE = slice("a", "orders", List.of("p1"));

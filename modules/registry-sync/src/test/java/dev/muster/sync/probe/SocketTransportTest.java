@@ -236,7 +236,7 @@ final class SocketTransportTest {
     }
 
     /** A pooler that demands a client certificate. */
-    @Tag("long")
+    @Tag("system")
     @Test
     void postgresIsAskedWithoutTlsIfTheHandshakeFails() throws Exception {
         try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -269,7 +269,7 @@ final class SocketTransportTest {
         }
     }
 
-    @Tag("long")
+    @Tag("system")
     @ParameterizedTest
     @CsvSource({"http, http", "http, https", "grpc, grpc", "grpc, grpcs"})
     void silentTargetLeavesNoSocketAndClosedPortIsRefused(String kind, String protocol) throws Exception {
@@ -287,7 +287,7 @@ final class SocketTransportTest {
         assertThat(probe(protocol, FreePorts.next(), Map.of(kind, "a"))).isEqualTo("refused");
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void certificateNeedsATrustedAuthorityAndTheName(@TempDir Path folder) throws Exception {
         TargetCertificate certificate = TargetCertificate.create(folder, "db.test");
@@ -310,7 +310,7 @@ final class SocketTransportTest {
         }
     }
 
-    @Tag("long")
+    @Tag("system")
     @ParameterizedTest
     @ValueSource(strings = {"grpc", "grpcs"})
     void grpcPassesIfTheNamedServiceServes(String protocol, @TempDir Path folder) throws Exception {

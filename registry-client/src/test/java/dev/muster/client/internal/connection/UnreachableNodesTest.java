@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(60)
-@Tag("long")
+@Tag("system")
 class UnreachableNodesTest {
     private static final String NO_NAME = "registry.invalid:7440";
 

@@ -25,7 +25,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 
-@Tag("long")
+@Tag("system")
 final class MusterIdTest {
     @RegisterExtension
     static final MusterExtension muster = new MusterExtension();

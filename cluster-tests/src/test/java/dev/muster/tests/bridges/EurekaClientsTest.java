@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.tests;
+package dev.muster.tests.bridges;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Clients of Eureka, without any change, beside one of this registry. */
 @ClusterTest(settings = "eureka=on")
-@Tag("long")
+@Tag("system")
 final class EurekaClientsTest {
     private static final int HTTP_PORT_OFFSET = 2;
     private static final HttpClient HTTP = HttpClient.newHttpClient();

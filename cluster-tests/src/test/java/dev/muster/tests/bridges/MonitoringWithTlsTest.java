@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.tests;
+package dev.muster.tests.bridges;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** A Prometheus server with the configuration of the distribution, and a cluster that requires TLS. */
 @ClusterTest(embedded = true, nodes = 1, tls = Tls.REQUIRED)
-@Tag("long")
+@Tag("nightly")
 final class MonitoringWithTlsTest {
     private static final Path FILES = Path.of("..", "deploy", "monitoring");
 

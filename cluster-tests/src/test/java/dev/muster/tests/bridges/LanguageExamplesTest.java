@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.tests;
+package dev.muster.tests.bridges;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Runs the examples for other languages exactly as they are in the manual. */
 @ClusterTest(embedded = true, settings = "election.timeout=300ms")
-@Tag("long")
+@Tag("system")
 final class LanguageExamplesTest {
     private static final int HTTP_PORT_OFFSET = 2;
     private static final int MAX_LINES = 30;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.tests;
+package dev.muster.tests.bridges;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 @ClusterTest(
         embedded = true,
         settings = {"consul=on", "consul.registration=on"})
-@Tag("long")
+@Tag("system")
 final class ConsulRegistrationClientsTest {
     private static final int HTTP_PORT_OFFSET = 2;
     private static final Path MICRONAUT = Path.of("..", "integrations", "tests", "bridge-micronaut-client", "target");

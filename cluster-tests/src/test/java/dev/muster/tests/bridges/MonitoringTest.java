@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.tests;
+package dev.muster.tests.bridges;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -33,7 +33,7 @@ final class MonitoringTest {
         var unused = Programs.find("prometheus");
     }
 
-    @Tag("long")
+    @Tag("system")
     @Test
     void lostQuorumRaisesAnAlert(TestCluster cluster) throws IOException {
         PrometheusServer prometheus =

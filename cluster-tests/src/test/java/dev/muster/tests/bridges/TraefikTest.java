@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.tests;
+package dev.muster.tests.bridges;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
         nodes = 1,
         embedded = true,
         settings = {"consul=on", "consul.registration=on"})
-@Tag("long")
+@Tag("system")
 @Timeout(180)
 final class TraefikTest {
     private static final int HTTP_PORT_OFFSET = 2;

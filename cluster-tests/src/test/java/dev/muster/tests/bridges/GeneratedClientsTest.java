@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.tests;
+package dev.muster.tests.bridges;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @ClusterTest(embedded = true, nodes = 1, tls = Tls.REQUIRED)
 @Timeout(180)
-@Tag("long")
+@Tag("system")
 final class GeneratedClientsTest {
     private static final Path CLIENTS = Path.of("src", "test", "resources", "clients");
     private static final String DESCRIPTION = "openapi.json";

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.tests;
+package dev.muster.tests.bridges;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** Prometheus with the files of the distribution watches three nodes, and Alertmanager calls a webhook. */
 @ClusterTest(embedded = true, settings = "expiry.budget-percent=100")
-@Tag("long")
+@Tag("system")
 final class MonitoringAlertsTest {
     private static final Path FILES = Path.of("..", "deploy", "monitoring");
     private static final String DEAD = "10.0.9.1";

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.tests;
+package dev.muster.tests.bridges;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;

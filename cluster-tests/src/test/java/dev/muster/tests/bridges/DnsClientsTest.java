@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.tests;
+package dev.muster.tests.bridges;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Programs that use DNS, in a network namespace where the port 53 is free. Needs root. See {@link DnsClients}. */
-@Tag("long")
+@Tag("system")
 final class DnsClientsTest {
     @Test
     @Timeout(value = 300, unit = TimeUnit.SECONDS)

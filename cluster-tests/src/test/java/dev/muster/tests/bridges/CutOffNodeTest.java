@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.tests;
+package dev.muster.tests.bridges;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Timeout;
 @ClusterTest(
         badNetwork = true,
         settings = {"eureka=on", "consul=on", "dns=on", "xds=on"})
-@Tag("long")
+@Tag("system")
 final class CutOffNodeTest {
     private static final int HTTP_PORT_OFFSET = 2;
     private static final int DNS_PORT_OFFSET = 3;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.tests;
+package dev.muster.tests.bridges;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 @ClusterTest(
         badNetwork = true,
         settings = {"consul=on", "consul.registration=on"})
-@Tag("long")
+@Tag("nightly")
 final class ConsulHeartbeatsTest {
     private static final int HTTP_PORT_OFFSET = 2;
     private static final HttpClient HTTP = HttpClient.newHttpClient();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.tests;
+package dev.muster.tests.bridges;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
@@ -38,13 +38,14 @@ final class XdsClientsTest {
 
     @Test
     @Timeout(value = 360, unit = TimeUnit.SECONDS)
-    @Tag("long")
+    @Tag("system")
     void onlyCallsToKilledInstancesFail(TestCluster cluster) {
         callThroughAllFaults(cluster, Duration.ofSeconds(3));
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
+    @Tag("timed")
     @Timeout(value = 360, unit = TimeUnit.SECONDS)
     void onlyCallsToKilledInstancesFailAlsoIfTheRegistryIsDownForAMinute(TestCluster cluster) {
         callThroughAllFaults(cluster, Duration.ofMinutes(1));
@@ -52,7 +53,7 @@ final class XdsClientsTest {
 
     @Test
     @Timeout(value = 360, unit = TimeUnit.SECONDS)
-    @Tag("long")
+    @Tag("system")
     void instancesGetCallsAccordingToTheirWeights(TestCluster cluster) {
         XdsPrograms.require();
         CountingInstances instances = cluster.closedWithCluster(new CountingInstances(3));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.tests;
+package dev.muster.tests.bridges;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Prometheus watches processes that are killed. Its target has a namespace, as in Kubernetes. */
 @ClusterTest(embedded = true, nodes = 1)
-@Tag("long")
+@Tag("nightly")
 final class MonitoringDeploymentsTest {
     private static final Path RULES = Path.of("..", "deploy", "monitoring", "alerts.yml");
     private static final String ALERTS = "max_over_time(ALERTS{alertname=~'Muster(Service|Host).*'}[1h])";
