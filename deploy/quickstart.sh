@@ -135,16 +135,24 @@ if [[ -n $stop ]]; then
   step "Done. The cluster stops."
   exit
 fi
+
+# Prints a text as one word for a shell. An alias needs this twice, because the shell reads its value again.
+quote() {
+  local apostrophe="'\\''"
+  if [[ $1 =~ ^[[:alnum:]_./-]+$ ]]; then printf %s "$1"; else printf "'%s'" "${1//\'/"$apostrophe"}"; fi
+}
+
+cacert=$(quote "${MUSTER_CACERT:-}") cert=$(quote "${MUSTER_CERT:-}") key=$(quote "${MUSTER_KEY:-}")
 url=http${secure:+s}://127.0.0.1:$((base_port + 2))
 step "Done. The cluster continues to run. Its web console is $url. Try next:"
 cat >&2 <<TEXT
-  export MUSTER_ENDPOINTS=$endpoints MUSTER_KEEPER_DATA=$dir/keeper
-${secure:+  export MUSTER_CACERT=$MUSTER_CACERT MUSTER_CERT=$MUSTER_CERT MUSTER_KEY=$MUSTER_KEY
-}  alias muster=$here/muster cluster='$here/cluster.sh --dir $dir'
+  export MUSTER_ENDPOINTS=$endpoints MUSTER_KEEPER_DATA=$(quote "$dir/keeper")
+${secure:+  export MUSTER_CACERT=$cacert MUSTER_CERT=$cert MUSTER_KEY=$key
+}  alias muster=$(quote "$(quote "$here/muster")") cluster=$(quote "$(quote "$here/cluster.sh") --dir $(quote "$dir")")
   muster status
   muster services register orders/orders-1 --endpoint grpc://10.0.0.5:8080
   muster services get orders
-  curl ${secure:+--cacert $MUSTER_CACERT --cert $MUSTER_CERT --key $MUSTER_KEY }$url/v1/services/orders
+  curl ${secure:+--cacert $cacert --cert $cert --key $key }$url/v1/services/orders
   muster keys next quickstart
   cluster kill \$(cluster leader)
 ${kept:+  muster keeper ps          # kill -9 any of them
