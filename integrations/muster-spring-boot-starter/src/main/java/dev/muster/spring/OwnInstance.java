@@ -42,6 +42,10 @@ public final class OwnInstance {
         this.address = new OwnAddress(properties.endpoints());
     }
 
+    Environment environment() {
+        return environment;
+    }
+
     /** The name of the service. */
     public String service() {
         return first(

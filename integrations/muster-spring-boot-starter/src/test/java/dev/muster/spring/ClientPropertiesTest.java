@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -18,8 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Configuration;
 
 /** Creates clients from the properties of an application. */
 final class ClientPropertiesTest {
@@ -68,6 +71,33 @@ final class ClientPropertiesTest {
                 .withPropertyValues("muster.tls.cert=a.pem", "muster.tls.ca=ca.pem")
                 .run(application ->
                         assertThat(application).getFailure().rootCause().hasMessageContaining("muster.tls.key"));
+    }
+
+    @Test
+    void aSubclassCanOverrideAndCallTheMethodWithoutAnEnvironment() {
+        new ApplicationContextRunner()
+                .withUserConfiguration(OwnConfiguration.class)
+                .withPropertyValues("muster.endpoints=" + muster.endpoint())
+                .run(application -> {
+                    MusterClient client = application.getBean(MusterClient.class);
+                    assertThat(application.getBean(OwnConfiguration.class).created)
+                            .containsExactly(client);
+                    assertThat(client.lookup("orders").instances()).isEmpty();
+                });
+    }
+
+    /** As it is written for release 0.5.0. */
+    @Configuration(proxyBeanMethods = false)
+    @EnableConfigurationProperties(MusterProperties.class)
+    static final class OwnConfiguration extends MusterAutoConfiguration {
+        private final List<MusterClient> created = new ArrayList<>();
+
+        @Override
+        public MusterClient musterClient(MusterProperties properties, OwnInstance self) {
+            MusterClient client = super.musterClient(properties, self);
+            created.add(client);
+            return client;
+        }
     }
 
     @Test
