@@ -11,8 +11,8 @@ import dev.muster.internal.v1.Settings;
  */
 public final class Limits {
     /**
-     * The highest feature level that this version supports. The active level is part of the state. Releases 0.1.0 to 0.5.0
-     * have the levels 1 to 5, so the behaviour at these levels never changes.
+     * The highest feature level that this version supports. The active level is part of the state. Releases 0.1.0 to 0.6.0
+     * have the levels 1 to 6, so the behaviour at these levels never changes. New behaviour begins with level 7.
      */
     public static final int FEATURE_LEVEL = 6;
 
