@@ -113,6 +113,23 @@ keys ls
 keys ledger coupon
 keys ledger invoice
 keys ledger ticket
+keys ledger order
+END
+}
+
+# Keyspaces with a rate, a share and later changes, and a retired one.
+change_keyspaces() {
+  run Answers "$work" >/dev/null <<'END'
+keys create order --rate 1000 --burst 1000000
+keys next order --count 5
+keys update order --rate 2000
+keys create parcel --width 31 --share 2/4
+keys create voucher --max 1000
+keys update voucher --max 2000
+keys advance voucher --to 100
+keys create former
+keys next former --count 2
+keys retire former --yes
 END
 }
 
@@ -151,6 +168,17 @@ backup inspect FOLDER/file
 events ls --limit 1000
 END
   pack saved backup-saved
+}
+
+# A node that was restored, so that new keyspaces begin closed. It has a snapshot.
+record_restored_node() {
+  muster backup restore "$work/saved/file" --data "$work/restored"
+  start_node restored
+  await muster keys next order
+  muster snapshot take
+  answers restored node-restored <<<'keys ls'
+  end TERM "$node"
+  pack restored node-restored
 }
 
 # A node that was killed and has no snapshot.
@@ -350,7 +378,7 @@ start_maintenance() {
   end KILL "$process"
   muster services register cache/c2 --endpoint tcp://10.3.0.2:6379
   muster services register queue/q1 --endpoint tcp://10.3.0.3:5672
-  muster maintenance start --host 10.3.0.2 --reason kernel --yes
+  muster maintenance start --host 10.3.0.2 --host cache-2.example.org --reason kernel --yes
   muster maintenance start --instance cache/c1 --reason disk --yes
   muster snapshot take
   muster maintenance start --service queue --reason migration --yes
@@ -405,8 +433,33 @@ END
   end KILL "$keeper"
   end KILL "$node"
   sed -i "s#$folder#FOLDER#" "$folder/manifests/proxy.yaml"
-  rm -rf "$folder"/data/{control,keeper.pid,logs}
+  rm -rf "$folder"/data/{control,keeper.pid,logs,log-links}
   pack keeper keeper
+}
+
+# A keeper that was shut down. It has deployed two copies, and then failed to deploy the manifest in its folder.
+record_deployments() {
+  local folder=$work/deployed
+  local -x MUSTER_KEEPER_DATA=$folder/data
+  mkdir -p "$folder/manifests"
+  echo '{kind: technical, argv: [/bin/sleep, "1000"], before: [/bin/true], copies: 2, trial: 1s}' >"$folder/manifests/job.yaml"
+  chmod -R go-w "$folder"
+  start keeper run --manifests "$folder/manifests" --data "$folder/data" --host host-1 --endpoints none
+  local keeper=$!
+  await prints 'ready.*ready' keeper ps --write-out simple
+  sed -i s/1000/1001/ "$folder/manifests/job.yaml"
+  muster keeper apply
+  sed -i s/sleep/false/ "$folder/manifests/job.yaml"
+  muster keeper apply || (($? == 1))
+  await prints 'ready.*ready' keeper ps --write-out simple
+  answers deployed keeper-deployed <<'END'
+keeper apply --dry-run --data FOLDER/data
+keeper incidents --data FOLDER/data
+END
+  muster keeper shutdown
+  end KILL "$keeper"
+  rm -rf "$folder"/data/{control,keeper.pid,logs,log-links}
+  pack deployed keeper-deployed
 }
 
 # The logs for the tests in registry-core. They are recorded with the code of this checkout.
@@ -438,6 +491,7 @@ record_programs
 start_node node
 change_members
 run SampleData "$endpoint" "$work/disk-cache"
+change_keyspaces
 await search_is_held
 record_disk_cache
 record_saved_backup
@@ -447,6 +501,8 @@ record_stopped_node
 record_outputs
 record_command_lines
 record_keeper
+record_deployments
+record_restored_node
 record_restricted_node
 record_edges
 record_services

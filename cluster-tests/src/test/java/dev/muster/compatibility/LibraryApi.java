@@ -15,7 +15,7 @@ import java.util.spi.ToolProvider;
 /**
  * Lists the public types of the libraries for JUnit, gRPC, ShedLock and Spring, with their supertypes and their public and protected
  * members. The types are not loaded but printed by {@code javap}, because the frameworks that they extend are not on the
- * class path. Signatures are erased.
+ * class path. Signatures are erased. Members that are meant for Spring count too, because applications can call them.
  */
 final class LibraryApi {
     static final List<String> LIBRARIES = List.of(
@@ -30,9 +30,6 @@ final class LibraryApi {
     private static final Pattern WITHOUT_MEANING =
             Pattern.compile("\\b(public|protected|final|abstract|synchronized|default|native) | throws .*|;$");
     private static final Pattern METHOD_OF_OBJECT = Pattern.compile(".* (equals|hashCode|toString)\\(.*");
-    /** Constructors and methods that only Spring calls. */
-    private static final Pattern CALLED_BY_SPRING =
-            Pattern.compile("dev\\.muster\\.spring\\.(\\S*AutoConfiguration \\S+ \\w+\\(.*|\\S+ [\\w.$]+\\(.*)");
 
     private LibraryApi() {}
 
@@ -49,7 +46,7 @@ final class LibraryApi {
                 }
             }
         }
-        names.removeIf(METHOD_OF_OBJECT.asMatchPredicate().or(CALLED_BY_SPRING.asMatchPredicate()));
+        names.removeIf(METHOD_OF_OBJECT.asMatchPredicate());
         return names;
     }
 

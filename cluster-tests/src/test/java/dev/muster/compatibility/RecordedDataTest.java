@@ -3,11 +3,13 @@ package dev.muster.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import dev.muster.backup.Restore;
+import dev.muster.cli.InProcessCli;
 import dev.muster.cli.output.InstanceView;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceView;
@@ -36,11 +38,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class RecordedDataTest {
     private static final Duration LONGEST_START = Duration.ofMinutes(3);
     /** Fields that change with time. */
-    private static final Pattern CHANGING = Pattern.compile("revision|(.*\\.)?(ageMillis|sinceMillis)");
+    private static final Pattern CHANGING =
+            Pattern.compile("revision|(.*\\.)?(ageMillis|sinceMillis|rate\\.(ceiling|safePoint|lastsUntil))");
     /** A restored cluster begins a new epoch, and held leases get their full time again. */
     private static final Pattern CHANGED_BY_RESTORE = Pattern.compile(CHANGING + "|epochId|epochOrdinal|held");
+    /** A unit gets another automatic port if the keeper of a parallel test uses the recorded one. */
+    private static final Pattern CHANGING_OR_PORT = Pattern.compile(CHANGING + "|.*\\.ports\\.http");
 
     private static final String RESTRICTED = "node-restricted";
+    private static final String RESTORED = "node-restored";
+    private static final String DEPLOYED = "keeper-deployed";
     /** These print no JSON, or need a keeper in place of a node. */
     private static final List<String> WITHOUT_JSON = List.of("checker", "help", "keeper", "tour");
 
@@ -53,6 +60,14 @@ final class RecordedDataTest {
 
     static Stream<Release> restrictedReleases() {
         return Release.all().filter(release -> release.has(RESTRICTED + ".txt"));
+    }
+
+    static Stream<Release> restoredReleases() {
+        return Release.all().filter(release -> release.has(RESTORED + ".txt"));
+    }
+
+    static Stream<Release> deployingReleases() {
+        return Release.all().filter(release -> release.has(DEPLOYED + ".txt"));
     }
 
     @ParameterizedTest
@@ -86,7 +101,46 @@ final class RecordedDataTest {
         Path routes = files.resolve("orders.conf");
         String recordedRoutes = Files.readString(routes);
         Files.delete(routes);
-        JavaChild keeper = JavaChild.start(
+        JavaChild keeper = startKeeper(files);
+        try {
+            keeper.awaitOutput("supervising the units", LONGEST_START);
+            assertSameAnswers(release.answers("keeper"), Answers.of("none", files), CHANGING_OR_PORT);
+            assertThat(routes).hasContent(recordedRoutes);
+        } finally {
+            keeper.kill();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("deployingReleases")
+    void keeperStartsTheLastManifestThatWorked(Release release) throws IOException {
+        Path files = release.unpack(DEPLOYED, folder);
+        Answers answers = Answers.of("none", files);
+        JavaChild keeper = startKeeper(files);
+        try {
+            keeper.awaitOutput("supervising the units", LONGEST_START);
+            await().untilAsserted(() -> assertThat(commandsOfUnits(answers))
+                    .hasSize(2)
+                    .allMatch(command -> command.endsWith("sleep 1001")));
+            assertSameAnswers(release.answers(DEPLOYED), answers, CHANGING);
+        } finally {
+            // Units outlive their keeper.
+            InProcessCli.run(Map.of(), "keeper", "shutdown", "--data=" + files.resolve("data"));
+            keeper.kill();
+        }
+    }
+
+    private static List<String> commandsOfUnits(Answers answers) {
+        JsonObject status = answers.to("keeper ps --data FOLDER/data").getAsJsonObject();
+        return status.getAsJsonArray("units").asList().stream()
+                .filter(unit -> text(unit, "phase").equals("ready"))
+                .flatMap(unit -> ProcessHandle.of(Long.parseLong(text(unit, "pid"))).stream())
+                .flatMap(process -> process.info().commandLine().stream())
+                .toList();
+    }
+
+    private JavaChild startKeeper(Path files) {
+        return JavaChild.start(
                 folder,
                 "keeper",
                 "dev.muster.keeper.Main",
@@ -94,13 +148,18 @@ final class RecordedDataTest {
                         "run",
                         "--manifests=" + files.resolve("manifests"),
                         "--data=" + files.resolve("data"),
+                        "--host=host-1",
                         "--endpoints=none"));
-        try {
-            keeper.awaitOutput("supervising the units", LONGEST_START);
-            assertSameAnswers(release.answers("keeper"), Answers.of("none", files), CHANGING);
-            assertThat(routes).hasContent(recordedRoutes);
-        } finally {
-            keeper.kill();
+    }
+
+    @ParameterizedTest
+    @MethodSource("restoredReleases")
+    void restoredNodeStillClosesNewKeyspaces(Release release) throws IOException, InterruptedException {
+        Path data = release.unpack(RESTORED, folder);
+        try (OpenedNode node = OpenedNode.open(data)) {
+            Answers answers = Answers.of(node.endpoint(), data);
+            assertSameAnswers(release.answers(RESTORED), answers, CHANGING);
+            assertThat(text(answers.to("keys create later"), "closed")).isEqualTo("true");
         }
     }
 

@@ -47,7 +47,8 @@ final class Release {
 
     /**
      * Unpacks an archive into a new folder and returns that folder. Only the user can read the files, as the programs
-     * require it. The word {@code FOLDER} in a manifest is replaced by the path of the new folder.
+     * require it. The word {@code FOLDER} in a manifest is replaced by the path of the new folder, and
+     * {@code USER_NAME} by the user.
      */
     Path unpack(String name, Path parent) throws IOException {
         Path target = parent.resolve(name);
@@ -59,7 +60,8 @@ final class Release {
                     Files.copy(archive, path);
                 }
                 if (entry.getName().endsWith(".yaml")) {
-                    Files.writeString(path, Files.readString(path).replace("FOLDER", target.toString()));
+                    String text = Files.readString(path).replace("USER_NAME", System.getProperty("user.name"));
+                    Files.writeString(path, text.replace("FOLDER", target.toString()));
                 }
                 Files.setPosixFilePermissions(
                         path, PosixFilePermissions.fromString(entry.isDirectory() ? "rwx------" : "rw-------"));

@@ -32,6 +32,10 @@ final class SiteFormats {
             "{sites: [{name: east, endpoints: ['e1:7440', 'e2:7440'], services: [orders, 'shop/*'],"
                     + " token-file: token, cacert: ca.pem, cert: mirror.pem, key: mirror-key.pem}],"
                     + " failover: {'*': {below: 2}, shop/search: always}, return-after: 10s, stale: 10m}";
+    private static final String MINIMAL_PODS = "sites: [{name: pods, kubernetes: 'https://k1:6443', services: ['shop/*'],"
+            + " cacert: ca.pem, cert: mirror.pem, key: mirror-key.pem}]";
+    private static final String EVERY_KEY_OF_PODS =
+            MINIMAL_PODS.replace("}]", ", token-file: token, labels: muster=yes, family: ipv6, stale: 2h}]");
 
     private final Set<String> names = new TreeSet<>();
 
@@ -42,6 +46,8 @@ final class SiteFormats {
         Sites minimal = read(MINIMAL);
         formats.addFile("minimal file: ", MINIMAL, minimal);
         formats.addFile("file with every key: ", EVERY_KEY, read(EVERY_KEY));
+        formats.addFile("minimal file for pods: ", MINIMAL_PODS, read(MINIMAL_PODS));
+        formats.addFile("file with every key for pods: ", EVERY_KEY_OF_PODS, read(EVERY_KEY_OF_PODS));
         formats.addCopies(minimal.all().get(0));
         formats.addReports();
         return formats.names;
@@ -55,6 +61,10 @@ final class SiteFormats {
         for (Site site : sites.all()) {
             names.add(prefix + site.name() + " at " + site.endpoints() + " gives " + site.services());
             site.token().map(Supplier::get).ifPresent(token -> names.add(prefix + "token " + token));
+            site.kubernetes()
+                    .ifPresent(pods -> names.add(prefix
+                            + "kubernetes %s, labels '%s', family %s, stale %s"
+                                    .formatted(pods.address(), pods.labels(), pods.family(), pods.stale())));
             site.tls()
                     .ifPresent(tls -> names.add(prefix
                             + "cacert %s, cert %s, key %s"

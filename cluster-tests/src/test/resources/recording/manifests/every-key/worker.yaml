@@ -1,0 +1,11 @@
+argv: [/bin/sleep, "1000"]
+user: "USER_NAME"
+copies: 2
+before: [/bin/true]
+environment-file: FOLDER/every-key/worker.env
+overlap: false
+trial: 10s
+stop: SIGINT
+reload: [/bin/true, "${pid}"]
+register: {service: worker, endpoints: {http: {host: 127.0.0.1, port: "808${copy}"}}}
+alive: {tcp: "127.0.0.1:${port.http}", timeout: 5s, failures: 3}
