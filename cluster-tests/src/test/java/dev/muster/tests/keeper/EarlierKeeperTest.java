@@ -23,18 +23,25 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Keepers of release 0.5.0 and of this release adopt the units of each other. */
+/** Keepers of earlier releases, from 0.5.0 on, and of this release adopt the units of each other. */
 @ClusterTest(embedded = true, nodes = 1)
 @Tag("system")
+@ParameterizedClass
+@MethodSource("versions")
 final class EarlierKeeperTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static Release earlier;
+    /** Its replacements cannot be continued, and it lists the successor under another id. */
+    private static final String WITHOUT_STORED_REPLACEMENTS = "0.5.0";
+
+    private Release earlier;
 
     /** A service for each test, because the tests share a cluster. */
     private final String service = "orders-" + UUID.randomUUID();
@@ -44,10 +51,20 @@ final class EarlierKeeperTest {
 
     private final KeptUnit unit = new KeptUnit(host, "orders");
 
-    @BeforeAll
+    private final String version;
+
+    EarlierKeeperTest(String version) {
+        this.version = version;
+    }
+
+    static List<String> versions() throws IOException {
+        return EarlierRelease.versionsFrom(WITHOUT_STORED_REPLACEMENTS);
+    }
+
+    @BeforeEach
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
-    static void build() throws IOException, InterruptedException {
-        earlier = EarlierRelease.named("0.5.0");
+    void build() throws IOException, InterruptedException {
+        earlier = EarlierRelease.named(version);
     }
 
     @Test
@@ -110,7 +127,7 @@ final class EarlierKeeperTest {
         keeper(Release.current(), cluster, "100ms");
 
         awaitOneListedProcess(cluster.client(), lease);
-        assertInterrupted();
+        assertOutcome();
     }
 
     @Test
@@ -125,10 +142,11 @@ final class EarlierKeeperTest {
         assertThat(unit.processes()).containsExactlyInAnyOrder(old, successor);
         keeper(Release.current(), cluster, "100ms");
 
-        assertThat(awaitOneListedProcess(cluster.client(), lease).id()).isEqualTo("orders.2");
+        assertThat(awaitOneListedProcess(cluster.client(), lease).id())
+                .isEqualTo(version.equals(WITHOUT_STORED_REPLACEMENTS) ? "orders.2" : "orders");
         assertThat(unit.pid()).isEqualTo(successor);
         assertThat(unit.heapMegabytes()).isGreaterThan(32);
-        assertInterrupted();
+        assertOutcome();
         assertThat(unit.memoryIncidents()).hasSize(2);
     }
 
@@ -155,8 +173,13 @@ final class EarlierKeeperTest {
         return client.lookup(service).instances().get(0);
     }
 
-    /** The next keeper may replace the old process in an incident of its own. */
-    private void assertInterrupted() {
+    /** After an interruption, the next keeper may replace the old process in an incident of its own. */
+    private void assertOutcome() {
+        if (!version.equals(WITHOUT_STORED_REPLACEMENTS)) {
+            unit.awaitOutcome(TIMEOUT);
+            await().untilAsserted(() -> unit.assertHealedOnce(32));
+            return;
+        }
         assertThat(unit.incidents())
                 .extracting(KeptUnit::typeOf)
                 .startsWith(IncidentType.MEMORY_ERROR_WITH_RESTART_BEFORE, IncidentType.INTERRUPTED);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.tests.upgrade;
 
+import dev.muster.support.Scale;
 import dev.muster.testing.Release;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -20,27 +21,23 @@ public final class EarlierRelease {
     private EarlierRelease() {}
 
     /**
-     * Returns the versions from 0.3.0 on, the oldest first. The property {@code upgrade.from} selects the
-     * {@code previous} release or the {@code older} ones. 0.3.0 is the last release with feature level 3: it has the
-     * old protocol for locks, and knows neither checks nor sites.
+     * Returns the previous version, or at full scale all from 0.3.0 on. 0.3.0 is the last release with feature level 3:
+     * it has the old protocol for locks, and knows neither checks nor sites.
      */
     static List<String> versions() throws IOException {
-        List<String> all = Files.readAllLines(Path.of("releases.txt")).stream()
-                .map(line -> line.split(" ", -1)[0])
-                .dropWhile(version -> !version.equals("0.3.0"))
-                .toList();
-        String selection = System.getProperty("upgrade.from", "all");
-        return switch (selection) {
-            case "all" -> all;
-            case "previous" -> all.subList(all.size() - 1, all.size());
-            case "older" -> all.subList(0, all.size() - 1);
-            default ->
-                throw new IllegalArgumentException(
-                        "upgrade.from: " + selection + " (expected: all, previous or older)");
-        };
+        return versionsFrom("0.3.0");
     }
 
-    /** Returns the newest of the {@link #versions}. Skips the test if the git history does not contain it. */
+    /** Returns the previous version, or at full scale all from this one on, the oldest first. */
+    public static List<String> versionsFrom(String oldest) throws IOException {
+        List<String> all = Files.readAllLines(Path.of("releases.txt")).stream()
+                .map(line -> line.split(" ", -1)[0])
+                .dropWhile(version -> !version.equals(oldest))
+                .toList();
+        return Scale.isFull() ? all : all.subList(all.size() - 1, all.size());
+    }
+
+    /** Returns the previous release, at each scale. Skips the test if the git history does not contain it. */
     static Release newest() throws IOException, InterruptedException {
         List<String> versions = versions();
         return named(versions.get(versions.size() - 1));
