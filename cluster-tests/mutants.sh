@@ -1,11 +1,11 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Checks that the tests detect planted bugs. Applies each patch in mutants/ to a copy of the sources of HEAD. A patch
+# Checks that the tests detect each mutant. Applies each patch in mutants/ to a copy of the sources of HEAD. A patch
 # removes one safeguard and names a test. That test has to pass without the patch, and to fail with it. If the patch has
 # a line "failure: TEXT", the report of the failure has to contain that text. A line "options: -DNAME=VALUE"
 # shortens a slow test, or builds the distribution for a test that reads it.
-#   cluster-tests/mutants.sh                  tests all patches
-#   cluster-tests/mutants.sh no-watchdog ...  tests only these patches
+#   cluster-tests/mutants.sh                  tests all mutants
+#   cluster-tests/mutants.sh no-watchdog ...  tests only these mutants
 set -eu
 
 cd "$(dirname "$0")/.."
@@ -19,7 +19,7 @@ if [ "$#" -eq 0 ]; then
 fi
 for name in "$@"; do
     if [ ! -f "$mutants/$name.patch" ]; then
-        echo "mutants: no planted bug '$name' (expected: the name of a file in $mutants, without .patch)" >&2
+        echo "mutants: no mutant '$name' (expected: the name of a file in $mutants, without .patch)" >&2
         exit 3
     fi
 done
@@ -60,7 +60,7 @@ fi
 tests=$(for name in "$@"; do header test; done | sort -u | paste -sd,)
 options=$(for name in "$@"; do header options; done)
 if ! run unpatched "$tests" "$options" || grep -q 'Tests run: .* Skipped: [1-9]' "$log"; then
-    echo "mutants: a test fails or is skipped WITHOUT a bug, see $log"
+    echo "mutants: a test fails or is skipped WITHOUT a mutant, see $log"
     exit 1
 fi
 caught=0

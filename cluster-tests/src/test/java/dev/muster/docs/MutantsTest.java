@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the patches in {@code cluster-tests/mutants} still apply and name existing tests. */
-final class PlantedBugsTest {
+final class MutantsTest {
     private static final Pattern FILE = Pattern.compile("(?m)^--- a/");
     private static final Pattern HUNK = Pattern.compile("(?m)^@@ ");
     private static final Pattern TEST = Pattern.compile("(?m)^test: (.*)$");
@@ -23,7 +23,6 @@ final class PlantedBugsTest {
         assertThat(patches).isNotEmpty().allMatch(patch -> tests.has(testOf(patch)), "names a test that runs");
     }
 
-    /** A patch that does not apply would plant no bug. */
     @Test
     void eachPatchApplies() {
         for (Path patch : patches) {
