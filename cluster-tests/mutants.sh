@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # Checks that the tests detect each mutant. Applies each patch in mutants/ to a copy of the sources of HEAD. A patch
 # removes one safeguard and names a test. That test has to pass without the patch, and to fail with it. If the patch has
-# a line "failure: TEXT", the report of the failure has to contain that text. A line "options: -DNAME=VALUE"
-# shortens a slow test, or builds the distribution for a test that reads it.
+# a line "failure: TEXT", the report of the failure has to contain that text. A line "options: -Dtest.scale=full"
+# is for a mutant that only many seeds detect.
 #   cluster-tests/mutants.sh                  tests all mutants
 #   cluster-tests/mutants.sh no-watchdog ...  tests only these mutants
 set -eu
@@ -57,12 +57,14 @@ if [ ! -e "$unpatched" ]; then
     git archive HEAD | tar --extract --directory "$work/tree"
     touch "$unpatched"
 fi
-tests=$(for name in "$@"; do header test; done | sort -u | paste -sd,)
-options=$(for name in "$@"; do header options; done)
-if ! run unpatched "$tests" "$options" || grep -q 'Tests run: .* Skipped: [1-9]' "$log"; then
-    echo "mutants: a test fails or is skipped WITHOUT a mutant, see $log"
-    exit 1
-fi
+# One run for each set of options, so that those of one mutant do not prolong the tests of the others.
+for name in "$@"; do printf '%s\n' "$(header options)"; done | sort -u | while read -r options; do
+    tests=$(for name in "$@"; do [ "$(header options)" != "$options" ] || header test; done | sort -u | paste -sd,)
+    if ! run unpatched "$tests" "$options" </dev/null || grep -q 'Tests run: .* Skipped: [1-9]' "$log"; then
+        echo "mutants: a test fails or is skipped WITHOUT a mutant, see $log"
+        exit 1
+    fi
+done
 caught=0
 missed=""
 for name in "$@"; do

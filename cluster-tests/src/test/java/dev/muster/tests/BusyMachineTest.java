@@ -28,7 +28,7 @@ final class BusyMachineTest {
     @Tag("timed")
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void leaderStaysLeaderForMinutesOnABusyHost(TestCluster cluster) {
-        assertTermIsStable(cluster, Duration.ofSeconds(Integer.getInteger("busy.seconds", 600)));
+        assertTermIsStable(cluster, Duration.ofMinutes(10));
     }
 
     @Test

@@ -45,8 +45,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Inverts a bit of a file, or truncates the file, at a random position, for each type of file in a data folder. The
  * node must either refuse the file and name it, or serve correct data and respect its earlier vote. {@code
- * -Ddamage.seed} repeats a run. {@code -Ddamage.each} is the number of bit flips, and of truncations, for each type of
- * file.
+ * -Ddamage.seed} repeats a run.
  *
  * <p>The leader can repair this node and so hide an error. {@code DamagedFolderTest} covers that, but has neither a
  * process nor event files.
@@ -58,7 +57,9 @@ import org.slf4j.LoggerFactory;
 @Timeout(value = 2, unit = TimeUnit.HOURS)
 final class DamagedFilesTest {
     private static final Logger LOG = LoggerFactory.getLogger(DamagedFilesTest.class);
-    private static final int EACH = Integer.getInteger("damage.each", 2);
+
+    /** The number of bit flips, and of truncations, for each type of file. */
+    private static final int EACH = 2;
 
     private static final int SET_ASIDE = 79;
 

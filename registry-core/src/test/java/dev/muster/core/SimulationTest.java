@@ -11,8 +11,8 @@ import dev.muster.core.log.MalformedEntryException;
 import dev.muster.core.snapshot.SnapshotCodec;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Settings;
-import dev.muster.support.Seeds;
-import dev.muster.support.Verdict;
+import dev.muster.support.Scale;
+import dev.muster.support.SeedRunner;
 import dev.muster.v1.Reason;
 import dev.muster.v1.Result;
 import java.io.ByteArrayInputStream;
@@ -31,8 +31,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>The first replica applies each command directly. The second one decodes the commands from log entries of different
  * sizes. The third one also crashes at random, and continues from its last snapshot and the log entries since.
- * {@code -Dmuster.sim.seeds=N} runs at least N seeds. {@code -Dmuster.sim.seed=S} starts with seed S instead of that of
- * the commit.
+ * {@code -Dmuster.sim.seed=S} starts with seed S instead of that of the commit.
  */
 final class SimulationTest {
     private static final String CLUSTER = "cluster-a";
@@ -54,23 +53,15 @@ final class SimulationTest {
             Reason.REASON_EXHAUSTED,
             Reason.REASON_UNSUPPORTED);
 
-    private static final int MAX_FURTHER_SEEDS = 20;
-
     @Tag("integration")
     @Test
-    void replicasNeverDiffer() throws Exception {
-        long seed = Seeds.of("muster.sim.seed");
-        long end = seed + Integer.getInteger("muster.sim.seeds", 4);
+    void replicasNeverDiffer() {
         Set<Reason> refusals = EnumSet.noneOf(Reason.class);
-        for (; seed < end || (!refusals.containsAll(EXPECTED_REFUSALS) && seed < end + MAX_FURTHER_SEEDS); seed++) {
-            try {
-                run(seed, refusals);
-                assertThat(refusals).doesNotContain(Reason.REASON_INTERNAL);
-            } catch (AssertionError | RuntimeException e) {
-                throw new Verdict("failed with -Dmuster.sim.seed=" + seed, e);
-            }
-        }
-        assertThat(refusals).containsAll(EXPECTED_REFUSALS);
+        SeedRunner.of("muster.sim.seed", seed -> {
+                    run(seed, refusals);
+                    assertThat(refusals).doesNotContain(Reason.REASON_INTERNAL);
+                })
+                .run(Scale.of(4, 12), refusals, EXPECTED_REFUSALS);
     }
 
     private static void run(long seed, Set<Reason> refusals) throws IOException, MalformedEntryException {

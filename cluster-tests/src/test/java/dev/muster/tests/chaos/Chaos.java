@@ -3,6 +3,7 @@ package dev.muster.tests.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.support.Scale;
 import dev.muster.support.Seeds;
 import dev.muster.support.Verdict;
 import dev.muster.testing.ClusterTest;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
 /** Runs all clients while faults are injected, checks the history, and writes a report. Stateless. */
 final class Chaos {
     private static final Path REPORTS = Path.of("target", "chaos");
+    private static final long NORMAL_SECONDS = 75;
     private static final int LEASE_HOLDERS = 2;
     private static final int LISTERS_PER_NODE = 3;
     private static final Duration LEASE_GRACE = Duration.ofSeconds(4);
@@ -46,14 +48,12 @@ final class Chaos {
     }
 
     /**
-     * Returns a random earlier run that failed, or all of them with {@code -Dchaos.kept=all}. Each defect that such a
+     * Returns a random earlier run that failed, or all of them at full scale. Each defect that such a
      * run revealed also has its own test.
      */
     static Stream<FailedRun> failedRuns() {
         List<FailedRun> all = readFailedRuns();
-        return System.getProperty("chaos.kept", "one").equals("all")
-                ? all.stream()
-                : Stream.of(all.get(new Random(seed()).nextInt(all.size())));
+        return Scale.isFull() ? all.stream() : Stream.of(all.get(new Random(seed()).nextInt(all.size())));
     }
 
     private static List<FailedRun> readFailedRuns() {
@@ -78,19 +78,19 @@ final class Chaos {
     }
 
     /**
-     * Injects the types of faults that the host supports: as many as fit into {@code -Dchaos.seconds}, or without that
-     * property all of them, for at least this time. {@code -Dchaos.faults} selects types, each of which is injected
-     * once, or for those seconds. Fails if a guarantee is violated.
+     * Injects the types of faults that the host supports: as many as fit into 75 s, or into {@code -Dchaos.seconds}. At
+     * full scale and without that property, injects all of them, for at least this time. {@code -Dchaos.faults} selects
+     * types, each of which is injected once, or for the seconds of that property. Fails if a guarantee is violated.
      */
-    static void runAll(TestCluster cluster, Duration time) throws IOException {
+    static void runAll(TestCluster cluster, Duration fullTime) throws IOException {
         Long seconds = Long.getLong("chaos.seconds");
         String chosen = System.getProperty("chaos.faults");
         if (chosen != null) {
             run(cluster, parseFaults(chosen), Duration.ofSeconds(seconds == null ? 0 : seconds), seed());
-        } else if (seconds == null) {
-            run(cluster, Nemesis.of(cluster), time, seed());
+        } else if (seconds == null && Scale.isFull()) {
+            run(cluster, Nemesis.of(cluster), fullTime, seed());
         } else {
-            run(cluster, Nemesis.of(cluster), 1, Duration.ofSeconds(seconds), seed());
+            run(cluster, Nemesis.of(cluster), 1, Duration.ofSeconds(seconds == null ? NORMAL_SECONDS : seconds), seed());
         }
     }
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** 10,000 checks every 10 s, with real processes and sockets. {@code -Dchecks.seconds} shortens the time with faults. */
+/** 10,000 checks every 10 s, with real processes and sockets. */
 @Tag("nightly")
 @Tag("timed")
 @ClusterTest
@@ -41,8 +41,7 @@ final class ManyChecksTest {
     private static final int SERVICES = 100;
     private static final int INSTANCES = 100;
     private static final int CHECKS = SERVICES * INSTANCES;
-    private static final Duration PHASE =
-            ofSeconds(Integer.getInteger("checks.seconds", 300)).dividedBy(5);
+    private static final Duration PHASE = ofMinutes(1);
 
     /**
      * The first 10,000 results can overload the nodes, which then report late pings. They report the end of that when those pings are no

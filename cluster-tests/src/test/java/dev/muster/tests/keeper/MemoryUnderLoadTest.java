@@ -11,6 +11,7 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.RegistryEvent;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceView;
+import dev.muster.support.Scale;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.KeeperHost;
 import dev.muster.testing.TestCluster;
@@ -37,7 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Two instances behind nginx serve 200 requests per second. One of them runs out of heap or of stack until its keeper
- * may not increase the limit again. Runs on each JDK beside the current one.
+ * may not increase the limit again. At full scale, runs each error on each JDK beside the current one.
  */
 @ClusterTest(nodes = 1)
 @Tag("system")
@@ -46,7 +47,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class MemoryUnderLoadTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int REQUESTS_PER_SECOND = 200;
-    private static final int MAX_CASES = Integer.getInteger("keeper.errors", Integer.MAX_VALUE);
+    private static final int MAX_CASES = Scale.of(1, Integer.MAX_VALUE);
     private static final List<String> BUNDLE_FILES = List.of(
             "bundle.json",
             "threads.txt",

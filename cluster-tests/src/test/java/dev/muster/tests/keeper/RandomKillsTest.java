@@ -11,6 +11,7 @@ import dev.muster.client.EventQuery;
 import dev.muster.client.EventType;
 import dev.muster.client.MusterClient;
 import dev.muster.keeper.disk.ChecksummedFile;
+import dev.muster.support.Scale;
 import dev.muster.support.Seeds;
 import dev.muster.support.Verdict;
 import dev.muster.testing.ClusterTest;
@@ -44,7 +45,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("timed")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class RandomKillsTest {
-    private static final int KILLS = Integer.getInteger("keeper.kills", 100);
+    private static final int KILLS = Scale.of(24, 100);
     private static final int UNITS = 4;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -125,7 +125,7 @@ final class RealProgramsTest {
 
     @Test
     void leakOfTwoMinutesFailsNoCall(TestCluster cluster) throws IOException, InterruptedException {
-        Duration leak = Duration.ofSeconds(Long.getLong("keeper.leak.seconds", 120));
+        Duration leak = Duration.ofMinutes(2);
         NginxProxy proxy = NginxProxy.withoutRetries(host, service);
         RealProgram.SPRING.define(
                 unit,

@@ -9,6 +9,7 @@ import dev.muster.client.EventType;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceView;
+import dev.muster.support.Scale;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.KeeperHost;
 import dev.muster.testing.TestCluster;
@@ -29,7 +30,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("timed")
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 final class RegistryOutageTest {
-    private static final Duration OUTAGE = Duration.ofSeconds(Integer.getInteger("outage.seconds", 120));
+    private static final int LEASE_SECONDS = Scale.of(6, 10);
+
+    /** Several times as long as the lease of the keeper. */
+    private static final Duration OUTAGE = Duration.ofSeconds(Scale.of(18, 120));
+
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int REQUESTS_PER_SECOND = 100;
 
@@ -48,7 +53,7 @@ final class RegistryOutageTest {
                     Path.of(System.getProperty("java.home"), "bin", "java"), "-XX:TieredStopAtLevel=1")));
         }
         NginxProxy proxy = NginxProxy.create(host, "away");
-        host.keeper(cluster);
+        host.keeper(cluster, "--lease=" + LEASE_SECONDS + "s");
         MusterClient client = cluster.client();
         ServiceView view = client.view("away");
         await("both serve").atMost(TIMEOUT).until(() -> view.instances().size() == 2);

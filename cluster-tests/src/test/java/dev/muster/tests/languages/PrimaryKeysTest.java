@@ -33,12 +33,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Spring Boot with JPA, two forked workers of gunicorn and Node.js fill one primary key in PostgreSQL, all with their
- * default settings, while the registry fails. {@code -Doutage.seconds} shortens the time without any node.
+ * default settings, while the registry fails.
  */
 @Tag("nightly")
 @ExtendWith(ProcessLock.class)
 final class PrimaryKeysTest {
-    private static final Duration OUTAGE = Duration.ofSeconds(Long.getLong("outage.seconds", 120));
+    private static final Duration OUTAGE = Duration.ofMinutes(2);
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final Path APPLICATION = Program.PROJECT.resolve("integrations/tests/spring-jpa/3/target");
     private static final Path SERVERS = Program.PROJECT.resolve("cluster-tests/src/test/resources/languages/servers");

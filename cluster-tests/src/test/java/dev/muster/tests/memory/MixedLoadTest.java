@@ -4,7 +4,8 @@ package dev.muster.tests.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.muster.support.Seeds;
+import dev.muster.support.Scale;
+import dev.muster.support.SeedRunner;
 import dev.muster.testing.Release;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
 @Tag("timed")
 final class MixedLoadTest {
     private static final Logger LOG = LoggerFactory.getLogger(MixedLoadTest.class);
-    private static final int SEEDS = Integer.getInteger("memory.seeds", 10);
+    private static final int SEEDS = Scale.of(1, 10);
     private static final int MAX_FURTHER_WAVES = 8;
     private static final String KEYSPACE = "numbers";
     private static final Shape LARGE = Shape.LARGE_METADATA;
@@ -62,10 +63,7 @@ final class MixedLoadTest {
                 .forEach(settings::setting);
         try (TestCluster cluster = settings.setting(Pods.SETTING).start()) {
             prepare(cluster);
-            long first = Seeds.of("memory.seed");
-            for (int i = 0; i < SEEDS; i++) {
-                run(cluster, first + i);
-            }
+            SeedRunner.of("memory.seed", seed -> run(cluster, seed)).run(SEEDS);
 
             for (TestNode node : cluster.nodes()) {
                 await(node + " answers a large read again").until(() -> {
@@ -115,12 +113,12 @@ final class MixedLoadTest {
             for (Wave wave : waves) {
                 TestNode node = random.nextInt(4) > 0 ? target : cluster.nodes().get(random.nextInt(3));
                 send(wave, node, callers, random);
-                assertHealthy(cluster, seed, wave, node);
+                assertHealthy(cluster, wave, node);
             }
             // A seed may have sent its large waves to other nodes, or early callers may have timed out meanwhile.
             for (int i = 0; i < MAX_FURTHER_WAVES && refusals(target) == refusalsBefore; i++) {
                 send(Wave.HTTP_WAITERS, target, callers, random);
-                assertHealthy(cluster, seed, Wave.HTTP_WAITERS, target);
+                assertHealthy(cluster, Wave.HTTP_WAITERS, target);
             }
             long refusals = refusals(target) - refusalsBefore;
             LOG.info(
@@ -138,9 +136,9 @@ final class MixedLoadTest {
         return Scrape.of(node).sum("muster_memory_refusals_total");
     }
 
-    private void assertHealthy(TestCluster cluster, long seed, Wave wave, TestNode node) {
+    private void assertHealthy(TestCluster cluster, Wave wave, TestNode node) {
         awaitRounds();
-        String step = "-Dmemory.seed=" + seed + ", after " + wave + " at " + node.name();
+        String step = "after " + wave + " at " + node.name();
         assertThat(cluster.nodes()).as(step).allMatch(TestNode::isUp);
         assertThat(healthy).as(step).flatMap(HealthyClient::failures).isEmpty();
     }

@@ -4,6 +4,7 @@ package dev.muster.tests.namespaces;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.support.Scale;
 import dev.muster.support.Verdict;
 import dev.muster.testing.ProcessLock;
 import dev.muster.tests.namespaces.Fleet.Client;
@@ -31,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class NetworkFaultsTest {
     private static final long MAX_WRITE_MILLIS = 6_000;
-    private static final long REST_MILLIS = 1_000 * Long.getLong("network.rest", 60);
+    private static final long REST_MILLIS = Scale.of(0L, 60_000L);
 
     private @Nullable Lab started;
     private @Nullable Fleet fleet;

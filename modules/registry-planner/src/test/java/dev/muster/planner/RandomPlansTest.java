@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Random commands on random sites. {@link Site} fails if a step takes the majority, names a host that did not answer, or mixes
- * clusters. {@code -Dmuster.plans=NUMBER} sets the number of seeds.
+ * clusters.
  */
 @Tag("integration")
 final class RandomPlansTest {
-    private static final int SEEDS = Integer.getInteger("muster.plans", 200);
+    private static final int SEEDS = 200;
     private static final int COMMANDS = 6;
 
     @Test

@@ -11,6 +11,7 @@ import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.ReplicaListener;
 import dev.muster.server.storage.DataFolder;
 import dev.muster.server.storage.StorageException;
+import dev.muster.support.Scale;
 import dev.muster.support.Seeds;
 import dev.muster.support.Verdict;
 import java.io.IOException;
@@ -41,13 +42,15 @@ import org.slf4j.LoggerFactory;
 /**
  * Damages the folder of a single replica at random, many times. No other node can repair it. The replica has to refuse
  * the folder and name the damage, or start with correct data. {@code -Ddamage.seed} repeats a run.
- * {@code -Ddamage.each} sets how often each kind of file is damaged in each of the two ways.
  */
 @Tag("system")
 @Timeout(value = 2, unit = TimeUnit.HOURS)
 final class DamagedFolderTest {
     private static final Logger LOG = LoggerFactory.getLogger(DamagedFolderTest.class);
-    private static final int EACH = Integer.getInteger("damage.each", 1);
+
+    /** How often each kind of file is damaged in each of the two ways. */
+    private static final int EACH = Scale.of(1, 3);
+
     private static final int WRITES = 900;
     private static final Set<String> KINDS = Set.of(
             "durable-mark",

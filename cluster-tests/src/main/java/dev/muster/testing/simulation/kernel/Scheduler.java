@@ -30,6 +30,7 @@ public final class Scheduler {
     /** 1 January 2027. */
     private static final long FIRST_DAY_MILLIS = 1_798_761_600_000L;
 
+    private final long seed;
     private final SplittableRandom random;
     private final long startMillis;
     private final Queue<Task> due = new ArrayDeque<>();
@@ -71,9 +72,14 @@ public final class Scheduler {
     }
 
     public Scheduler(long seed, Trace trace) {
+        this.seed = seed;
         this.random = new SplittableRandom(seed);
         this.startMillis = FIRST_DAY_MILLIS + random.nextLong(FIRST_DAYS.toMillis());
         this.trace = trace;
+    }
+
+    public long seed() {
+        return seed;
     }
 
     /** The time since the start of the run. */

@@ -12,8 +12,7 @@ import dev.muster.config.check.CheckProblem;
 import dev.muster.core.Limits;
 import dev.muster.core.RegistryState;
 import dev.muster.server.replica.ReplicaListener;
-import dev.muster.support.Seeds;
-import dev.muster.support.Verdict;
+import dev.muster.support.Scale;
 import dev.muster.testing.simulation.kernel.Host;
 import dev.muster.testing.simulation.node.SimulatedCluster;
 import dev.muster.v1.Status;
@@ -28,24 +27,15 @@ import org.junit.jupiter.api.Timeout;
 
 /** Checkers under the faults that seeds choose: of nodes, of the whole cluster, of checkers and of targets. */
 final class CheckerSeedsTest {
-    private final long firstSeed = Seeds.of("simulation.seed");
-
     @Test
     @Tag("integration")
     @Timeout(value = 12, unit = TimeUnit.HOURS)
     void manySeedsPass() {
-        for (long seed = firstSeed; seed < firstSeed + Integer.getInteger("simulation.seeds", 200); seed++) {
-            CheckedSite site = new CheckedSite(seed, seed % 10 == 0 ? 3 : Limits.FEATURE_LEVEL);
-            try (site) {
-                new Course(site).run();
-            } catch (AssertionError | RuntimeException e) {
-                List<String> trace = site.scheduler.trace().lines();
-                throw new Verdict(
-                        "-Dsimulation.seed=" + seed + ": " + e + "\n"
-                                + String.join("\n", trace.subList(Math.max(0, trace.size() - 60), trace.size())),
-                        e);
-            }
-        }
+        Simulations.of(scheduler -> {
+                    int featureLevel = scheduler.seed() % 10 == 0 ? 3 : Limits.FEATURE_LEVEL;
+                    new Course(new CheckedSite(scheduler, featureLevel)).run();
+                })
+                .run(Scale.of(30, 200));
     }
 
     private static final class Course {

@@ -20,6 +20,8 @@ import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.server.replica.ReplicaListener;
+import dev.muster.support.Scale;
+import dev.muster.support.SeedRunner;
 import dev.muster.testing.simulation.kernel.Host;
 import dev.muster.testing.simulation.kernel.Scheduler;
 import dev.muster.testing.simulation.run.CrashingService.Member;
@@ -48,19 +50,19 @@ import org.junit.jupiter.api.Timeout;
 /** Processes crash and lose connections during maintenance, drains, checks and the faults of nodes. Each committed state is judged. */
 final class CrashSeedsTest {
     private final Set<Suspicion> reached = ConcurrentHashMap.newKeySet();
+    private final SeedRunner seeds = Simulations.of(scheduler -> new Course(scheduler).run());
 
     @Tag("integration")
     @Test
     void seedsPass() {
-        SeededRuns.run(6, scheduler -> new Course(scheduler).run());
+        seeds.run(6);
     }
 
     @Test
     @Tag("integration")
     @Timeout(value = 12, unit = TimeUnit.HOURS)
     void manySeedsPass() {
-        SeededRuns.run(100, scheduler -> new Course(scheduler).run());
-        assertThat(reached).contains(SUSPICION_RAISED, SUSPICION_CLEARED, SUSPICION_LIFTED);
+        seeds.run(Scale.of(30, 100), reached, List.of(SUSPICION_RAISED, SUSPICION_CLEARED, SUSPICION_LIFTED));
     }
 
     private final class Course {

@@ -23,8 +23,11 @@ import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.internal.v1.MaintenanceEntry;
 import dev.muster.server.replica.ReplicaListener;
+import dev.muster.support.Scale;
+import dev.muster.support.SeedRunner;
 import dev.muster.testing.simulation.client.SimulatedClients;
 import dev.muster.testing.simulation.kernel.Host;
+import dev.muster.testing.simulation.kernel.Scheduler;
 import dev.muster.testing.simulation.node.SimulatedCluster;
 import dev.muster.v1.EndMaintenanceRequest;
 import dev.muster.v1.Instance;
@@ -51,29 +54,26 @@ import org.junit.jupiter.api.Timeout;
 final class MaintenanceSeedsTest {
 
     private final Multiset<String> reached = ConcurrentHashMultiset.create();
+    private final SeedRunner seeds = Simulations.of(scheduler -> new Course(scheduler).run());
 
     @Tag("integration")
     @Test
     void seedsPass() {
-        run(10);
+        seeds.run(10);
     }
 
     @Test
     @Tag("integration")
     @Timeout(value = 12, unit = TimeUnit.HOURS)
     void manySeedsPass() {
-        run(100);
-
-        assertThat(reached.elementSet())
-                .contains(
+        seeds.run(
+                Scale.of(30, 100),
+                reached,
+                List.of(
                         "registered in maintenance",
                         "left maintenance",
                         "registered again while drained",
-                        "updated with a check");
-    }
-
-    private void run(int seeds) {
-        SeededRuns.run(seeds, scheduler -> new Course(new CheckedSite(scheduler, Limits.FEATURE_LEVEL)).run());
+                        "updated with a check"));
     }
 
     /** Host N has the checked instance db/N, and the process of app/N. */
@@ -98,8 +98,8 @@ final class MaintenanceSeedsTest {
         private boolean hasFaults = true;
         private boolean hasMajority = true;
 
-        Course(CheckedSite site) {
-            this.site = site;
+        Course(Scheduler scheduler) {
+            this.site = new CheckedSite(scheduler, Limits.FEATURE_LEVEL);
             this.world = site.world;
             this.tools = site.scheduler.newHost("tools");
         }

@@ -14,8 +14,7 @@ import dev.muster.client.ServiceInstance;
 import dev.muster.config.site.SiteState;
 import dev.muster.core.Limits;
 import dev.muster.core.catalog.InstanceRecord;
-import dev.muster.support.Seeds;
-import dev.muster.support.Verdict;
+import dev.muster.support.Scale;
 import dev.muster.testing.simulation.kernel.Host;
 import dev.muster.testing.simulation.run.MirroredWorlds.Place;
 import java.time.Duration;
@@ -33,24 +32,15 @@ import org.junit.jupiter.api.Timeout;
 
 /** Three sites that mirror each other, under the faults that seeds choose: of nodes, links and mirrors, restores, and changed copies. */
 final class MirrorSeedsTest {
-    private final long firstSeed = Seeds.of("simulation.seed");
-
     @Test
     @Tag("integration")
     @Timeout(value = 12, unit = TimeUnit.HOURS)
     void manySeedsPass() {
-        for (long seed = firstSeed; seed < firstSeed + Integer.getInteger("simulation.seeds", 20); seed++) {
-            MirroredWorlds worlds = new MirroredWorlds(seed, seed % 5 == 0 ? 3 : Limits.FEATURE_LEVEL);
-            try (worlds) {
-                new Course(worlds).run();
-            } catch (AssertionError | RuntimeException e) {
-                List<String> trace = worlds.scheduler.trace().lines();
-                throw new Verdict(
-                        "-Dsimulation.seed=" + seed + ": " + e + "\n"
-                                + String.join("\n", trace.subList(Math.max(0, trace.size() - 60), trace.size())),
-                        e);
-            }
-        }
+        Simulations.of(scheduler -> {
+                    int featureLevel = scheduler.seed() % 5 == 0 ? 3 : Limits.FEATURE_LEVEL;
+                    new Course(new MirroredWorlds(scheduler, featureLevel)).run();
+                })
+                .run(Scale.of(5, 20));
     }
 
     private static final class Course {

@@ -54,7 +54,11 @@ final class MirroredWorlds implements AutoCloseable {
     final List<Place> places;
 
     MirroredWorlds(long seed, int featureLevel) {
-        scheduler = new Scheduler(seed);
+        this(new Scheduler(seed), featureLevel);
+    }
+
+    MirroredWorlds(Scheduler scheduler, int featureLevel) {
+        this.scheduler = scheduler;
         LogCapture.begin(scheduler);
         network = new SimulatedNetwork(scheduler);
         var unused = network.isolate("gone:7700");

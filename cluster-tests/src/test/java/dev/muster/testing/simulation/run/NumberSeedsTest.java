@@ -18,6 +18,8 @@ import dev.muster.core.RegistryState;
 import dev.muster.core.keyspace.Ceiling;
 import dev.muster.core.keyspace.Keyspace;
 import dev.muster.core.keyspace.Uint128;
+import dev.muster.support.Scale;
+import dev.muster.support.SeedRunner;
 import dev.muster.testing.simulation.client.SimulatedClients;
 import dev.muster.testing.simulation.kernel.Host;
 import dev.muster.testing.simulation.kernel.Scheduler;
@@ -54,20 +56,21 @@ import org.junit.jupiter.api.Timeout;
 final class NumberSeedsTest {
 
     private final Multiset<String> reached = ConcurrentHashMultiset.create();
+    private final SeedRunner seeds = Simulations.of(scheduler -> new Course(scheduler).run());
 
     @Test
     void noNumberIsIssuedTwice() {
-        run(10);
+        seeds.run(10);
     }
 
     @Test
     @Tag("integration")
     @Timeout(value = 12, unit = TimeUnit.HOURS)
     void manySeedsPass() {
-        run(200);
-        System.out.println("numbers: " + reached);
-        assertThat(reached.elementSet())
-                .contains(
+        seeds.run(
+                Scale.of(50, 200),
+                reached,
+                List.of(
                         "number without a cluster",
                         "number after a restore",
                         "older backup",
@@ -77,11 +80,7 @@ final class NumberSeedsTest {
                         "advanced",
                         "raised",
                         "retired",
-                        "allowed new");
-    }
-
-    private void run(int seeds) {
-        SeededRuns.run(seeds, scheduler -> new Course(scheduler).run());
+                        "allowed new"));
     }
 
     private record Saved(Backup backup, RegistryState state) {}

@@ -4,6 +4,8 @@ package dev.muster.testing.simulation.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.core.Limits;
+import dev.muster.support.Scale;
+import dev.muster.support.SeedRunner;
 import dev.muster.testing.simulation.kernel.Scheduler;
 import dev.muster.testing.simulation.node.SimulatedNode;
 import dev.muster.testing.simulation.run.TimedClient.Kind;
@@ -26,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** How long clients wait after one fault, in virtual time. {@code -Drouting.seeds} runs more of the fixed seeds. */
+/** How long clients wait after one fault, in virtual time. The seeds are fixed. */
 final class RoutingTimesTest {
     private static final Duration AFTER_ELECTION = Duration.ofMillis(300);
     private static final Duration LONGEST_WRITE = Duration.ofSeconds(3);
@@ -112,17 +114,8 @@ final class RoutingTimesTest {
     }
 
     private static void forSeeds(boolean balanced, Consumer<Fleet> test) {
-        for (int seed = 0; seed < Integer.getInteger("routing.seeds", 1); seed++) {
-            Scheduler scheduler = new Scheduler(seed);
-            LogCapture.begin(scheduler);
-            try {
-                test.accept(new Fleet(scheduler, balanced));
-            } catch (AssertionError e) {
-                throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
-            } finally {
-                LogCapture.end();
-            }
-        }
+        Consumer<Scheduler> course = scheduler -> test.accept(new Fleet(scheduler, balanced));
+        SeedRunner.fixed("routing.seed", seed -> Simulations.run(seed, course)).run(Scale.of(1, 3));
     }
 
     private static final class Fleet {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.support.fuzz;
 
+import dev.muster.support.Scale;
 import dev.muster.support.Seeds;
 import dev.muster.support.Verdict;
 import java.io.IOException;
@@ -16,8 +17,8 @@ import java.util.concurrent.TimeoutException;
  * Checks the contract of each {@link Parser} of a target: with its samples, its findings, and samples that a seed has damaged. A
  * failure is a {@link Verdict}, because a repetition could miss it. Stateless.
  *
- * <p>The system property {@code fuzz.seed} repeats a run, {@code fuzz.times} multiplies the number of damaged samples, and {@code
- * fuzz.seconds} adds a {@link Search} of this length.
+ * <p>The system property {@code fuzz.seed} repeats a run. At full scale, more samples are damaged, and a {@link Search} of 30 s
+ * follows. {@code fuzz.seconds} sets the length of the search at any scale.
  */
 public final class Fuzz {
     /** Only ends a parser that hangs. */
@@ -33,9 +34,9 @@ public final class Fuzz {
         Path folder = Path.of("target", "fuzz", target.getClass().getSimpleName());
         long seed = Seeds.of("fuzz.seed");
         for (Parser parser : target.parsers()) {
-            damage(parser, seed, Integer.getInteger("fuzz.times", 1), folder);
+            damage(parser, seed, Scale.of(1, 3), folder);
         }
-        int seconds = Integer.getInteger("fuzz.seconds", 0);
+        int seconds = Integer.getInteger("fuzz.seconds", Scale.of(0, 30));
         if (seconds > 0) {
             Search.run(target, seed, seconds, folder);
         }

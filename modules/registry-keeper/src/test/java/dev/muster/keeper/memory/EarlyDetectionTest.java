@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real JVMs with a leak, and healthy ones that resemble them. {@code -Dhealthy.seconds} sets the duration. */
+/** Real JVMs with a leak, and healthy ones that resemble them. */
 @Tag("nightly")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class EarlyDetectionTest {
-    private static final Duration HEALTHY = Duration.ofSeconds(Long.getLong("healthy.seconds", 300));
+    private static final Duration HEALTHY = Duration.ofMinutes(5);
 
     @TempDir
     Path folder;

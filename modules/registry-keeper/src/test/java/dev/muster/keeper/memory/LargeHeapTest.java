@@ -19,11 +19,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Real JVMs with G1 and 2 GB, whose histograms cause long pauses. {@code -Dhealthy.seconds} sets the duration. */
+/** Real JVMs with G1 and 2 GB, whose histograms cause long pauses. */
 @Tag("nightly")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class LargeHeapTest {
-    private static final Duration HEALTHY = Duration.ofSeconds(Long.getLong("healthy.seconds", 120));
+    private static final Duration HEALTHY = Duration.ofMinutes(2);
 
     @TempDir
     Path folder;

@@ -15,6 +15,7 @@ import dev.muster.keeper.memory.SizeOptions;
 import dev.muster.keeper.memory.WatchMark;
 import dev.muster.keeper.process.ProcessId;
 import dev.muster.keeper.unit.Action.Step;
+import dev.muster.support.Scale;
 import dev.muster.support.Seeds;
 import java.time.Duration;
 import java.util.List;
@@ -70,7 +71,7 @@ final class ReplacementTest {
     @Test
     void anyHistoryLeavesOneProcessAndEachIncident() {
         Random random = new Random(seed);
-        for (int history = Integer.getInteger("keeper.histories", 30); history > 0; history--) {
+        for (int history = Scale.of(30, 100); history > 0; history--) {
             start(
                     SCRIPT,
                     random.nextInt(4) == 0 ? FIXED : OVERLAP,
