@@ -5,6 +5,8 @@ import dev.muster.client.Change;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
+import dev.muster.support.Child;
+import dev.muster.support.Jvm;
 import dev.muster.support.PortBlock;
 import java.io.File;
 import java.io.IOException;
@@ -68,9 +70,6 @@ final class ClassArchive {
             return new ClassArchive(classPath, List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds=off"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while classes were archived", e);
         }
     }
 
@@ -92,14 +91,13 @@ final class ClassArchive {
      * Starts a single node, which serves some requests and archives its loaded classes when it ends. A second node would add
      * few classes and double the cost.
      */
-    private static void createArchive(Path archive, String classPath, List<String> jvmOptions)
-            throws IOException, InterruptedException {
+    private static void createArchive(Path archive, String classPath, List<String> jvmOptions) throws IOException {
         long start = System.nanoTime();
         Path folder = TestFolders.fresh("class-archive");
         try (PortBlock ports = PortBlock.reserve(1)) {
             String endpoint = "127.0.0.1:" + ports.port(0);
             List<String> command = new ArrayList<>();
-            command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+            command.add(Jvm.JAVA);
             command.addAll(jvmOptions);
             command.addAll(List.of("-Xlog:cds=off", "-Xlog:cds+dynamic=off", "-XX:ArchiveClassesAtExit=" + archive));
             command.addAll(List.of("-cp", classPath, TestNode.SERVER));
@@ -111,16 +109,10 @@ final class ClassArchive {
                     "--preset=local",
                     "--advertise=127.0.0.1",
                     "--peers=" + NODE + "=" + endpoint));
-            Process node = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectOutput(folder.resolve(NODE + ".log").toFile())
-                    .start();
-            try {
+            try (Child node = Child.of(command).start(folder.resolve(NODE + ".log"))) {
                 sendRequests(endpoint);
-                node.destroy();
-                node.waitFor();
-            } finally {
-                node.destroyForcibly();
+                node.signal("TERM");
+                node.awaitExit();
             }
         }
         LOG.info("classes of a node archived in {} ms", (System.nanoTime() - start) / 1_000_000);

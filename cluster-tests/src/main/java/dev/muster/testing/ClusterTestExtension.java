@@ -53,7 +53,7 @@ final class ClusterTestExtension implements AfterEachCallback, AfterAllCallback,
                 method.getAnnotation(ClusterTest.class), type.getAnnotation(ClusterTest.class)));
         String test = type.getSimpleName() + "." + method.getName();
         LOG.info("{}", test);
-        used.cluster().nodes().forEach(node -> JavaChild.mark(node.log(), test));
+        used.cluster().nodes().forEach(node -> node.mark(test));
         return used;
     }
 
@@ -125,6 +125,10 @@ final class ClusterTestExtension implements AfterEachCallback, AfterAllCallback,
                 .badNetwork(configuration.badNetwork())
                 .badClocks(configuration.badClocks())
                 .badDisks(configuration.badDisks());
+        if (configuration.badDisks()) {
+            // The runs with all faults also exhaust the memory and the files of nodes.
+            builder.release(Release.current().withoutCoverage());
+        }
         Arrays.stream(configuration.settings()).forEach(builder::setting);
         return builder.start();
     }

@@ -6,6 +6,7 @@ import dev.muster.server.NodeLauncher;
 import dev.muster.server.config.EffectiveConfig;
 import dev.muster.server.config.ExitCode;
 import dev.muster.server.config.ServerConfigLoader;
+import dev.muster.support.Exit;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

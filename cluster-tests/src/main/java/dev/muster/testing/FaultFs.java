@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.testing;
 
+import dev.muster.support.Child;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -37,18 +38,19 @@ final class FaultFs implements AutoCloseable {
 
         private static Optional<String> compile() {
             try {
-                SystemCommand.run(
-                        "cc",
-                        "-std=c11",
-                        "-O2",
-                        "-Wall",
-                        "-Wextra",
-                        "-Werror",
-                        "-o",
-                        FILE.toString(),
-                        SOURCE.toString(),
-                        "-l:libfuse3.a",
-                        "-pthread");
+                Child.of(
+                                "cc",
+                                "-std=c11",
+                                "-O2",
+                                "-Wall",
+                                "-Wextra",
+                                "-Werror",
+                                "-o",
+                                FILE.toString(),
+                                SOURCE.toString(),
+                                "-l:libfuse3.a",
+                                "-pthread")
+                        .runOrFail();
                 return Optional.empty();
             } catch (UncheckedIOException | IllegalStateException e) {
                 return Optional.of(String.valueOf(e.getMessage()));
@@ -116,13 +118,13 @@ final class FaultFs implements AutoCloseable {
             commands.close();
             if (!process.waitFor(END_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 process.destroyForcibly().waitFor();
-                SystemCommand.run("umount", "--lazy", mountPoint.toString());
+                Child.of("umount", "--lazy", mountPoint.toString()).runOrFail();
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
             process.destroyForcibly();
-            SystemCommand.run("umount", "--lazy", mountPoint.toString());
+            Child.of("umount", "--lazy", mountPoint.toString()).runOrFail();
             Thread.currentThread().interrupt();
         }
     }

@@ -3,6 +3,7 @@ package dev.muster.testing;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.support.Child;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,7 +37,7 @@ public final class KeeperHost implements BeforeEachCallback, AfterEachCallback {
     private static final int TAIL_LINES = 40;
     private static final Pattern PID = Pattern.compile("\"pid\":([0-9]+)");
 
-    private final List<JavaChild> keepers = new ArrayList<>();
+    private final List<Child> keepers = new ArrayList<>();
     private Path folder = Path.of("");
 
     /**
@@ -78,21 +79,21 @@ public final class KeeperHost implements BeforeEachCallback, AfterEachCallback {
     }
 
     /** Starts a keeper that connects to the cluster. */
-    public JavaChild keeper(TestCluster cluster, String... flags) {
+    public Child keeper(TestCluster cluster, String... flags) {
         return keeper(Release.current(), cluster, flags);
     }
 
     /** Starts a keeper of this release. */
-    public JavaChild keeper(Release release, TestCluster cluster, String... flags) {
+    public Child keeper(Release release, TestCluster cluster, String... flags) {
         return keeper(release, List.of(cluster.endpoints()), flags);
     }
 
     /** Starts a keeper of this release with these endpoints. */
-    public JavaChild keeper(Release release, List<String> endpoints, String... flags) {
+    public Child keeper(Release release, List<String> endpoints, String... flags) {
         List<String> arguments = new ArrayList<>(List.of(
                 "run", "--manifests=" + manifests(), "--data=" + data(), "--endpoints=" + String.join(",", endpoints)));
         arguments.addAll(List.of(flags));
-        JavaChild keeper = JavaChild.start(release, folder, "keeper", "dev.muster.keeper.Main", arguments);
+        Child keeper = release.start(folder, "keeper", "dev.muster.keeper.Main", arguments);
         keepers.add(keeper);
         return keeper;
     }
@@ -148,7 +149,7 @@ public final class KeeperHost implements BeforeEachCallback, AfterEachCallback {
     }
 
     private void end() {
-        keepers.stream().filter(JavaChild::isAlive).forEach(JavaChild::kill);
+        keepers.stream().filter(Child::isAlive).forEach(Child::kill);
         try (Stream<Path> units =
                 Files.isDirectory(data().resolve("units")) ? Files.list(data().resolve("units")) : Stream.empty()) {
             units.flatMap(unit -> PID.matcher(text(unit)).results())

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.testing;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import dev.muster.support.Child;
 
 /**
  * The effect of an overloaded machine on a node: the process is stopped for 0.5 to 1 s and runs for 0.2 s, again and again.
@@ -17,14 +16,10 @@ public final class Overload {
 
     /** Begins the overload of a node. {@link TestCluster#heal} ends it. */
     public static void begin(TestNode node) {
-        try {
-            Process loop = new ProcessBuilder("bash", "-c", LOOP.formatted(node.pid())).start();
-            node.allowExit(() -> {
-                loop.destroyForcibly().onExit().join();
-                node.resume();
-            });
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Child loop = Child.of("bash", "-c", LOOP.formatted(node.pid())).start(node.log());
+        node.allowExit(() -> {
+            loop.kill();
+            node.resume();
+        });
     }
 }

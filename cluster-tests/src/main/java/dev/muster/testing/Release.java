@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.testing;
 
+import dev.muster.support.Child;
+import dev.muster.support.Jvm;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -21,8 +24,10 @@ public final class Release {
             "-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xshare:auto", "-XX:+ExitOnOutOfMemoryError");
 
     private final List<String> jvmOptions;
+    private final boolean hasCoverage;
 
-    private Release(String classPath) {
+    private Release(String classPath, boolean hasCoverage) {
+        this.hasCoverage = hasCoverage;
         ClassArchive archive = ClassArchive.of(classPath, SMALL_JVM);
         List<String> options = new ArrayList<>(SMALL_JVM);
         options.addAll(archive.options());
@@ -31,26 +36,34 @@ public final class Release {
         jvmOptions = List.copyOf(options);
     }
 
-    private Release(List<String> jvmOptions) {
+    private Release(List<String> jvmOptions, boolean hasCoverage) {
+        this.hasCoverage = hasCoverage;
         this.jvmOptions = List.copyOf(jvmOptions);
     }
 
     /** Returns the build under test with this heap, and with the garbage collector that the launcher selects for a node. */
     public static Release withHeap(int megabytes) {
-        return new Release(List.of(
-                "-Xmx" + megabytes + "m",
-                "-XX:+UseG1GC",
-                "-XX:NewSize=16m",
-                "-XX:MaxNewSize=64m",
-                "-XX:+ExitOnOutOfMemoryError",
-                "-cp",
-                testClassPath()));
+        return new Release(
+                List.of(
+                        "-Xmx" + megabytes + "m",
+                        "-XX:+UseG1GC",
+                        "-XX:NewSize=16m",
+                        "-XX:MaxNewSize=64m",
+                        "-XX:+ExitOnOutOfMemoryError",
+                        "-cp",
+                        testClassPath()),
+                false);
     }
 
     /** Returns this build with a further option for its JVMs. */
     public Release with(String jvmOption) {
         return new Release(
-                Stream.concat(Stream.of(jvmOption), jvmOptions.stream()).toList());
+                Stream.concat(Stream.of(jvmOption), jvmOptions.stream()).toList(), hasCoverage);
+    }
+
+    /** Returns this build without the coverage agent, for a test of the memory or the files of its JVMs. */
+    public Release withoutCoverage() {
+        return new Release(jvmOptions, false);
     }
 
     private static String testClassPath() {
@@ -59,7 +72,7 @@ public final class Release {
 
     /** Created on first use. */
     private static final class Current {
-        static final Release RELEASE = new Release(testClassPath());
+        static final Release RELEASE = new Release(testClassPath(), true);
     }
 
     /** Returns the build under test: the class path of this JVM. */
@@ -80,9 +93,11 @@ public final class Release {
             Stream<Path> needed = jars.filter(jar -> jar.toString().endsWith(".jar"))
                     .filter(jar -> !jar.getFileName().toString().startsWith("slf4j-nop"))
                     .sorted();
-            return new Release(Stream.concat(needed, Stream.of(kit))
-                    .map(Path::toString)
-                    .collect(Collectors.joining(File.pathSeparator)));
+            return new Release(
+                    Stream.concat(needed, Stream.of(kit))
+                            .map(Path::toString)
+                            .collect(Collectors.joining(File.pathSeparator)),
+                    false);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (URISyntaxException e) {
@@ -90,8 +105,29 @@ public final class Release {
         }
     }
 
-    /** Returns the JVM options for programs of this release, including the class path. */
-    List<String> jvmOptions() {
-        return jvmOptions;
+    /** Starts a class of the build under test, see {@link #start(Path, String, String, List)}. */
+    public static Child startCurrent(Path folder, String name, String mainClass, List<String> arguments) {
+        return current().start(folder, name, mainClass, arguments);
+    }
+
+    /**
+     * Starts the main method of a class, and appends its output to {@code name.log} in the folder. If the test JVM is
+     * killed, the next run in the same folder kills the process.
+     */
+    public Child start(Path folder, String name, String mainClass, List<String> arguments) {
+        return start(folder, name, mainClass, arguments, Map.of());
+    }
+
+    Child start(Path folder, String name, String mainClass, List<String> arguments, Map<String, String> variables) {
+        List<String> command = new ArrayList<>(List.of(Jvm.JAVA));
+        if (hasCoverage) {
+            command.addAll(Jvm.coverage());
+        }
+        command.addAll(jvmOptions);
+        command.add(mainClass);
+        command.addAll(arguments);
+        Child child = Child.of(command).with(variables).noInput().start(folder.resolve(name + ".log"));
+        TestFolders.recordProcess(folder, name, child);
+        return child;
     }
 }

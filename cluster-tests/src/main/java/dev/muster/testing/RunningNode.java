@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.testing;
 
+import dev.muster.support.Exit;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +19,7 @@ public interface RunningNode {
     static RunningNode start(Path folder, String name, List<String> arguments) {
         return EmbeddedNode.isAllowed()
                 ? EmbeddedNode.start(folder, name, arguments)
-                : JavaChild.start(folder, name, TestNode.SERVER, arguments);
+                : new ProcessNode(Release.startCurrent(folder, name, TestNode.SERVER, arguments));
     }
 
     /** Returns the log. It also contains the lines of earlier nodes with the same name. */

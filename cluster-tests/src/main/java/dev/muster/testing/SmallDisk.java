@@ -3,6 +3,7 @@ package dev.muster.testing;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.muster.support.Child;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -37,14 +38,15 @@ public final class SmallDisk implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        SystemCommand.run(
-                "mount",
-                "-t",
-                "tmpfs",
-                "-o",
-                "size=" + mebibytes + "m",
-                "muster-test",
-                node.data().toString());
+        Child.of(
+                        "mount",
+                        "-t",
+                        "tmpfs",
+                        "-o",
+                        "size=" + mebibytes + "m",
+                        "muster-test",
+                        node.data().toString())
+                .runOrFail();
         node.restart();
         return new SmallDisk(node);
     }
@@ -90,7 +92,7 @@ public final class SmallDisk implements AutoCloseable {
         if (node.isUp()) {
             node.kill();
         }
-        SystemCommand.run("umount", "--lazy", node.data().toString());
+        Child.of("umount", "--lazy", node.data().toString()).runOrFail();
         node.wipe();
         node.restart();
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.testing;
 
+import dev.muster.support.Child;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitResult;
@@ -8,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Instant;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,12 +30,42 @@ public final class TestFolders {
     public static Path fresh(String name) {
         Path folder = ROOT.resolve(System.getProperty("muster.fork", "fork-1")).resolve(name);
         try {
-            JavaChild.killLeftoverProcesses(folder);
+            killLeftoverProcesses(folder);
             delete(folder);
             return Files.createDirectories(folder);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Records a process, so that {@link #fresh} can end it in a later run. */
+    static void recordProcess(Path folder, String name, Child child) {
+        try {
+            Files.writeString(
+                    folder.resolve(name + ".pid"), identity(child.process().toHandle()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void killLeftoverProcesses(Path folder) throws IOException {
+        if (!Files.exists(folder)) {
+            return;
+        }
+        try (Stream<Path> files = Files.list(folder)) {
+            for (Path file : files.filter(f -> f.toString().endsWith(".pid")).toList()) {
+                String identity = Files.readString(file);
+                ProcessHandle.of(Long.parseLong(identity.split(" ", 2)[0]))
+                        .filter(handle -> identity(handle).equals(identity))
+                        .ifPresent(ProcessHandle::destroyForcibly);
+            }
+        }
+    }
+
+    /** Includes the start time, because process ids are reused. */
+    private static String identity(ProcessHandle handle) {
+        return handle.pid() + " "
+                + handle.info().startInstant().map(Instant::toString).orElse("");
     }
 
     /** Deletes the content of a folder. */

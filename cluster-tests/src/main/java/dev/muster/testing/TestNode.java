@@ -6,11 +6,14 @@ import static org.awaitility.Awaitility.await;
 import dev.muster.backup.Restore;
 import dev.muster.client.MusterException;
 import dev.muster.client.NodeStatus;
+import dev.muster.support.Child;
+import dev.muster.support.Exit;
 import dev.muster.support.Verdict;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -124,18 +127,14 @@ public final class TestNode {
         List<String> all =
                 Stream.concat(arguments.stream(), addedSettings.stream()).toList();
         if (cluster.isEmbedded()) {
-            JavaChild.mark(log(), "started in the JVM of the test");
+            mark("started in the JVM of the test");
             running = EmbeddedNode.start(cluster.folder(), name, all);
         } else {
-            JavaChild process = JavaChild.start(
-                    release == null ? Release.current() : release,
-                    cluster.folder(),
-                    name,
-                    SERVER,
-                    all,
-                    clock.map(WallClock::environment).orElse(Map.of()));
-            running = process;
-            JavaChild.mark(log(), "started, pid " + process.pid());
+            Release build = release == null ? Release.current() : release;
+            Map<String, String> variables = clock.map(WallClock::environment).orElse(Map.of());
+            Child process = build.start(cluster.folder(), name, SERVER, all, variables);
+            running = new ProcessNode(process);
+            mark("started, pid " + process.pid());
         }
     }
 
@@ -163,12 +162,12 @@ public final class TestNode {
     /** Sends SIGSTOP, which simulates a long pause, and waits until the process is stopped. */
     public synchronized void pause() {
         process().pause();
-        JavaChild.mark(log(), "SIGSTOP");
+        mark("SIGSTOP");
     }
 
     /** Sends SIGCONT. */
     public synchronized void resume() {
-        JavaChild.mark(log(), "SIGCONT");
+        mark("SIGCONT");
         process().resume();
     }
 
@@ -200,7 +199,7 @@ public final class TestNode {
 
     /** Returns whether the process is stopped by SIGSTOP. */
     public synchronized boolean isPaused() {
-        return running instanceof JavaChild process && process.isPaused();
+        return running instanceof ProcessNode process && process.child().isPaused();
     }
 
     /** Returns whether the node is up and is not paused. */
@@ -338,7 +337,7 @@ public final class TestNode {
         if (printThreads) {
             running.printThreads();
         }
-        JavaChild.mark(log(), "SIGKILL");
+        mark("SIGKILL");
         running.kill();
         running = null;
     }
@@ -352,12 +351,21 @@ public final class TestNode {
         }
     }
 
+    /** Writes a marker line to the log. */
+    void mark(String text) {
+        try {
+            Files.writeString(log(), "---- " + text + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     private Exit end(String how, Function<RunningNode, Exit> ending) {
         RunningNode node = running();
-        JavaChild.mark(log(), how);
+        mark(how);
         Exit exit = ending.apply(node);
         running = null;
-        JavaChild.mark(log(), "ended with " + exit.code());
+        mark("ended with " + exit.code());
         return exit;
     }
 
@@ -380,9 +388,9 @@ public final class TestNode {
                 : Optional.of(log.substring(found).lines().limit(DEADLOCK_LINES).collect(Collectors.joining("\n")));
     }
 
-    private JavaChild process() {
+    private Child process() {
         cluster.requireProcesses("a signal or a process id");
-        return (JavaChild) running();
+        return ((ProcessNode) running()).child();
     }
 
     private RunningNode running() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.testing;
 
+import dev.muster.support.Child;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -38,18 +39,19 @@ public final class WallClock {
         private static Optional<Path> compile() {
             Path file = TestFolders.fresh("clockshift").resolve("clockshift.so");
             try {
-                SystemCommand.run(
-                        "cc",
-                        "-std=c11",
-                        "-O2",
-                        "-Wall",
-                        "-Wextra",
-                        "-Werror",
-                        "-shared",
-                        "-fPIC",
-                        "-o",
-                        file.toString(),
-                        SOURCE.toString());
+                Child.of(
+                                "cc",
+                                "-std=c11",
+                                "-O2",
+                                "-Wall",
+                                "-Wextra",
+                                "-Werror",
+                                "-shared",
+                                "-fPIC",
+                                "-o",
+                                file.toString(),
+                                SOURCE.toString())
+                        .runOrFail();
                 return Optional.of(file);
             } catch (UncheckedIOException | IllegalStateException e) {
                 LOG.warn("skipped: shifted clocks need a C compiler: {}", e.toString());

@@ -13,8 +13,8 @@ import dev.muster.cli.InProcessCli;
 import dev.muster.cli.output.InstanceView;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceView;
+import dev.muster.support.Child;
 import dev.muster.support.PortBlock;
-import dev.muster.testing.JavaChild;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -101,7 +101,7 @@ final class RecordedDataTest {
         Path routes = files.resolve("orders.conf");
         String recordedRoutes = Files.readString(routes);
         Files.delete(routes);
-        JavaChild keeper = startKeeper(files);
+        Child keeper = startKeeper(files);
         try {
             keeper.awaitOutput("supervising the units", LONGEST_START);
             assertSameAnswers(release.answers("keeper"), Answers.of("none", files), CHANGING_OR_PORT);
@@ -116,7 +116,7 @@ final class RecordedDataTest {
     void keeperStartsTheLastManifestThatWorked(Release release) throws IOException {
         Path files = release.unpack(DEPLOYED, folder);
         Answers answers = Answers.of("none", files);
-        JavaChild keeper = startKeeper(files);
+        Child keeper = startKeeper(files);
         try {
             keeper.awaitOutput("supervising the units", LONGEST_START);
             await().untilAsserted(() -> assertThat(commandsOfUnits(answers))
@@ -139,8 +139,8 @@ final class RecordedDataTest {
                 .toList();
     }
 
-    private JavaChild startKeeper(Path files) {
-        return JavaChild.start(
+    private Child startKeeper(Path files) {
+        return dev.muster.testing.Release.startCurrent(
                 folder,
                 "keeper",
                 "dev.muster.keeper.Main",

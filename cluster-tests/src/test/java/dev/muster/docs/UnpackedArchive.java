@@ -4,6 +4,7 @@ package dev.muster.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.muster.support.Child;
 import dev.muster.testing.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,11 +47,8 @@ record UnpackedArchive(Path folder, Path home) {
         assumeTrue(
                 !archives.isEmpty(),
                 "the archive is not built; ./mvnw verify does that before, ./mvnw -DskipTests package too");
-        Process tar = new ProcessBuilder(
-                        "tar", "-xzf", archives.get(archives.size() - 1).toString(), "-C", home.toString())
-                .inheritIO()
-                .start();
-        assertThat(tar.waitFor()).isZero();
+        Child.of("tar", "-xzf", archives.get(archives.size() - 1).toString(), "-C", home.toString())
+                .runOrFail();
 
         String jre = home.resolve("jre").toString();
         assertThat(ToolProvider.findFirst("jlink")

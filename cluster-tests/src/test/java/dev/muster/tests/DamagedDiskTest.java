@@ -4,10 +4,10 @@ package dev.muster.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.support.Exit;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.DataFiles;
-import dev.muster.testing.Exit;
-import dev.muster.testing.JavaChild;
+import dev.muster.testing.Release;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import dev.muster.testing.Workload;
@@ -104,7 +104,7 @@ final class DamagedDiskTest {
                 node.data().toString(),
                 "--endpoints",
                 String.join(",", cluster.endpoints()));
-        return JavaChild.start(cluster.folder(), "rejoin", "dev.muster.cli.Main", arguments)
+        return Release.startCurrent(cluster.folder(), "rejoin", "dev.muster.cli.Main", arguments)
                 .awaitExit(EXIT_TIMEOUT);
     }
 

@@ -4,7 +4,9 @@ package dev.muster.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.support.Child;
 import dev.muster.testing.ClusterTest;
+import dev.muster.testing.Release;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import dev.muster.testing.Workload;
@@ -38,6 +40,7 @@ final class FileDescriptorsTest {
         TestNode node = cluster.awaitLeader();
         int monitoring = cluster.sparePort();
         node.stop();
+        node.install(Release.current().withoutCoverage());
         node.set("dns=on");
         node.set("http.monitoring=127.0.0.1:" + monitoring);
         node.restart();
@@ -76,11 +79,8 @@ final class FileDescriptorsTest {
         return false;
     }
 
-    private static void limitFiles(TestNode node, long limit) throws IOException, InterruptedException {
-        Process change = new ProcessBuilder("prlimit", "--pid=" + node.pid(), "--nofile=" + limit)
-                .inheritIO()
-                .start();
-        assertThat(change.waitFor()).isZero();
+    private static void limitFiles(TestNode node, long limit) {
+        Child.of("prlimit", "--pid=" + node.pid(), "--nofile=" + limit).runOrFail();
     }
 
     private static long openFiles(TestNode node) throws IOException {

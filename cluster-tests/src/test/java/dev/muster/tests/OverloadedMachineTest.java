@@ -6,10 +6,11 @@ import static org.awaitility.Awaitility.await;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.ServiceInstance;
+import dev.muster.support.Child;
 import dev.muster.testing.HoldRegistration;
-import dev.muster.testing.JavaChild;
 import dev.muster.testing.Overload;
 import dev.muster.testing.ProcessLock;
+import dev.muster.testing.Release;
 import dev.muster.testing.TestCluster;
 import java.time.Duration;
 import java.util.Comparator;
@@ -37,7 +38,7 @@ final class OverloadedMachineTest {
     void oneLeaderStaysWritesSucceedAndLeasesEnd() {
         try (TestCluster cluster = TestCluster.named("overloaded").start()) {
             MusterClient client = cluster.client(builder -> builder.requestTimeout(PATIENCE));
-            JavaChild holder = JavaChild.start(
+            Child holder = Release.startCurrent(
                     cluster.folder(),
                     "holder",
                     HoldRegistration.class.getName(),

@@ -3,8 +3,10 @@ package dev.muster.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.support.Child;
 import dev.muster.testing.ClusterTest;
-import dev.muster.testing.JavaChild;
+import dev.muster.testing.ProcessNode;
+import dev.muster.testing.Release;
 import dev.muster.testing.RunningNode;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
@@ -46,7 +48,7 @@ final class RefusedStartTest {
                 .toList();
 
         assertRefused(
-                JavaChild.start(cluster.folder(), "data-in-use", SERVER, arguments),
+                new ProcessNode(Release.startCurrent(cluster.folder(), "data-in-use", SERVER, arguments)),
                 73,
                 running.data() + " is used by another running node");
     }
@@ -74,10 +76,10 @@ final class RefusedStartTest {
     @Tag("system")
     @Test
     void unknownSettingIsRefusedWithTheMostSimilarOne(@TempDir Path folder) {
-        JavaChild process = JavaChild.start(
+        Child process = Release.startCurrent(
                 folder, "unknown-setting", SERVER, List.of("--data=" + folder.resolve("data"), "--snapshot.entrys=5"));
 
-        assertRefused(process, 3, "snapshot.entrys", "snapshot.entries");
+        assertRefused(new ProcessNode(process), 3, "snapshot.entrys", "snapshot.entries");
     }
 
     private static RunningNode start(TestCluster cluster, String name, List<String> arguments) {

@@ -3,8 +3,8 @@ package dev.muster.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.support.Exit;
 import dev.muster.testing.ClusterTest;
-import dev.muster.testing.Exit;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import dev.muster.testing.Workload;

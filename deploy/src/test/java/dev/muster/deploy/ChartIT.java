@@ -7,7 +7,7 @@ import static dev.muster.deploy.Manifests.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
-import dev.muster.deploy.Script.Result;
+import dev.muster.support.Child.Result;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,6 +4,7 @@ package dev.muster.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.support.Child;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,7 +64,7 @@ final class DebianPackageIT {
     @Test
     void lintianFindsNoError() throws Exception {
         Programs.require("lintian");
-        Script.Result result = Script.run(folder, Map.of(), "lintian", "--fail-on", "error", Debian.PACKAGE.toString());
+        Child.Result result = Script.run(folder, Map.of(), "lintian", "--fail-on", "error", Debian.PACKAGE.toString());
         assertThat(result.code()).as(result.text()).isZero();
         assertThat(Path.of("src/main/deb/changelog"))
                 .content()

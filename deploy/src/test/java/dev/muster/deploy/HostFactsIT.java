@@ -4,7 +4,8 @@ package dev.muster.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.muster.deploy.Script.Result;
+import dev.muster.support.Child;
+import dev.muster.support.Child.Result;
 import dev.muster.support.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,14 +38,12 @@ final class HostFactsIT {
         configure(port);
         assertThat(state()).isEqualTo("none");
 
-        Process node = new ProcessBuilder(
+        Child node = Child.of(
                         HOME.resolve("bin/muster").toString(),
                         "server",
                         "--config",
                         settings().toString())
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("node.log").toFile())
-                .start();
+                .start(folder.resolve("node.log"));
         try {
             await().atMost(Duration.ofSeconds(90))
                     .pollInterval(Duration.ofMillis(250))
@@ -53,8 +52,7 @@ final class HostFactsIT {
             configure(1);
             assertThat(state()).as("after a change of its port").isEqualTo("listening");
         } finally {
-            node.destroy();
-            node.waitFor();
+            node.stop();
         }
         assertThat(state()).isEqualTo("none");
     }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.muster.deploy.Script.Result;
+import dev.muster.support.Child;
+import dev.muster.support.Child.Result;
 import dev.muster.support.FreePorts;
-import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -44,7 +44,7 @@ final class HostFilesIT {
     private Path host;
     private int port;
     private boolean asOtherUser;
-    private Process keeper;
+    private Child keeper;
 
     @BeforeEach
     void install() throws IOException {
@@ -62,8 +62,7 @@ final class HostFilesIT {
             for (String unit : List.of("registry-node", "nginx")) {
                 muster("keeper", "stop", unit);
             }
-            keeper.destroy();
-            keeper.waitFor();
+            keeper.stop();
         }
         try (Stream<Path> files = Files.walk(host)) {
             files.sorted((a, b) -> b.compareTo(a)).forEach(file -> file.toFile().delete());
@@ -155,15 +154,13 @@ final class HostFilesIT {
             Result owned = Script.run(host, Map.of(), "chown", "-R", OTHER_USER + ":" + OTHER_USER, host.toString());
             assertThat(owned.code()).isZero();
         }
-        keeper = new ProcessBuilder(command(
+        keeper = Child.of(command(
                         "keeper",
                         "run",
                         "--manifests=" + host.resolve("etc/muster/keeper"),
                         "--data=" + host.resolve("var/lib/muster-keeper"),
                         "--endpoints=none"))
-                .redirectErrorStream(true)
-                .redirectOutput(new File(host.toFile(), "keeper.log"))
-                .start();
+                .start(host.resolve("keeper.log"));
     }
 
     private String phase(String unit) throws Exception {

@@ -4,7 +4,7 @@ package dev.muster.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.muster.deploy.Script.Result;
+import dev.muster.support.Child.Result;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -4,6 +4,7 @@ package dev.muster.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.support.Child;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -79,7 +80,7 @@ final class HostsPackageIT {
     }
 
     private String succeeds(String command) throws Exception {
-        Script.Result result = rack.on("alpha", command);
+        Child.Result result = rack.on("alpha", command);
         assertThat(result.code()).as(command + "\n" + result.text()).isZero();
         return result.text();
     }

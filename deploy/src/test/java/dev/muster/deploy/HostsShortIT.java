@@ -3,7 +3,7 @@ package dev.muster.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.muster.deploy.Script.Result;
+import dev.muster.support.Child.Result;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;

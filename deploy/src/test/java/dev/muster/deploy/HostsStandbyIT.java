@@ -4,8 +4,8 @@ package dev.muster.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.muster.deploy.Script.Result;
 import dev.muster.deploy.SiteClients.Line;
+import dev.muster.support.Child.Result;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

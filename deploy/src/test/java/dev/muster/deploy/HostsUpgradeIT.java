@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.muster.deploy.Script.Result;
+import dev.muster.support.Child.Result;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
-import dev.muster.deploy.Script.Result;
+import dev.muster.support.Child.Result;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,7 +4,8 @@ package dev.muster.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.muster.deploy.Script.Result;
+import dev.muster.support.Child;
+import dev.muster.support.Child.Result;
 import dev.muster.support.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,7 +18,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -43,8 +43,8 @@ final class KeeperBackupIT {
         int port = FreePorts.forNodes(1);
         muster(Map.of(), "tls", "init", "--nodes", "n1=127.0.0.1");
         muster(Map.of(), "tls", "add", "keeper");
-        Process node = startNode(port);
-        Process keeper = null;
+        Child node = startNode(port);
+        Child keeper = null;
         try {
             Map<String, String> operator = variables(port, "operator");
             awaitStatus(operator, "");
@@ -88,8 +88,8 @@ final class KeeperBackupIT {
                 manifest.lines().filter(line -> !line.startsWith("next: ")).collect(Collectors.joining("\n")));
     }
 
-    private Process startNode(int port) throws IOException {
-        ProcessBuilder node = new ProcessBuilder(
+    private Child startNode(int port) throws IOException {
+        return Child.of(
                         LAUNCHER,
                         "server",
                         "--node=n1",
@@ -101,15 +101,13 @@ final class KeeperBackupIT {
                         "--tls.ca=tls/ca.pem",
                         "--tls.cert=tls/n1.pem",
                         "--tls.key=tls/n1-key.pem")
-                .directory(folder.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("node.log").toFile());
-        node.environment().keySet().removeIf(name -> name.startsWith("MUSTER_"));
-        return node.start();
+                .in(folder)
+                .without("MUSTER_.*")
+                .start(folder.resolve("node.log"));
     }
 
-    private Process startKeeper() throws IOException {
-        ProcessBuilder keeper = new ProcessBuilder(
+    private Child startKeeper() throws IOException {
+        return Child.of(
                         LAUNCHER,
                         "keeper",
                         "run",
@@ -119,11 +117,9 @@ final class KeeperBackupIT {
                         "keeper",
                         "--endpoints",
                         "none")
-                .directory(folder.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("keeper.log").toFile());
-        keeper.environment().keySet().removeIf(name -> name.startsWith("MUSTER_"));
-        return keeper.start();
+                .in(folder)
+                .without("MUSTER_.*")
+                .start(folder.resolve("keeper.log"));
     }
 
     private Map<String, String> variables(int port, String certificate) {
@@ -157,13 +153,12 @@ final class KeeperBackupIT {
         return new KeeperControl(folder.resolve("keeper"));
     }
 
-    private void end(@Nullable Process keeper, Process node) throws IOException, InterruptedException {
+    private void end(@Nullable Child keeper, Child node) throws IOException, InterruptedException {
         if (keeper != null) {
             control().stop("backup");
-            keeper.destroyForcibly().waitFor();
+            keeper.kill();
         }
-        node.destroy();
-        assertThat(node.waitFor(LONGEST_WAIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        node.stop();
     }
 
     private static String metrics(int port) throws IOException {
@@ -178,13 +173,9 @@ final class KeeperBackupIT {
         environment.put("MUSTER_TIMEOUT", "30s");
         List<String> command = new ArrayList<>(List.of(LAUNCHER));
         command.addAll(List.of(arguments));
-        try {
-            Result result = Script.run(folder, environment, command.toArray(String[]::new));
+        Result result = Script.run(folder, environment, command.toArray(String[]::new));
             assertThat(result.code()).as(result.text()).isZero();
             return result.text();
-        } catch (IOException | InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
     }
 
     private static List<String> names(Path backups) throws IOException {

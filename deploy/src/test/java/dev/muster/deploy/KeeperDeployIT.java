@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.muster.deploy.Script.Result;
+import dev.muster.support.Child;
+import dev.muster.support.Child.Result;
 import dev.muster.support.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,7 +45,7 @@ final class KeeperDeployIT {
     @TempDir
     private Path folder;
 
-    private final List<Process> processes = new ArrayList<>();
+    private final List<Child> processes = new ArrayList<>();
     private String endpoints = "none";
     private int interruptions;
 
@@ -57,10 +58,8 @@ final class KeeperDeployIT {
 
     @AfterEach
     void end() throws InterruptedException {
-        for (Process process : processes) {
-            List<ProcessHandle> descendants = process.descendants().toList();
-            process.destroyForcibly().waitFor();
-            descendants.forEach(ProcessHandle::destroyForcibly);
+        for (Child process : processes) {
+            process.close();
         }
     }
 
@@ -145,10 +144,10 @@ final class KeeperDeployIT {
         define("v1", "after: [db]");
 
         for (int life = 1; life <= 2; life++) {
-            Process container = startKeeper("unshare --pid --fork --mount-proc --kill-child", "app");
-            container.children().forEach(ProcessHandle::destroy);
+            Child container = startKeeper("unshare --pid --fork --mount-proc --kill-child", "app");
+            container.process().children().forEach(ProcessHandle::destroy);
 
-            assertThat(container.waitFor()).isIn(0, 143);
+            assertThat(container.awaitExit().code()).isIn(0, 143);
             assertThat(diary()).hasSize(4 * life).endsWith("start db", "start v1", "stop v1", "stop db");
         }
     }
@@ -159,10 +158,10 @@ final class KeeperDeployIT {
         String signal = interruptions % 2 == 0 ? "KILL" : "INT";
         define(version, further);
         // A test that a shell has started in the background inherits an ignored SIGINT.
-        Process command = start(version + ".log", "env --default-signal=INT muster keeper apply");
+        Child command = start(version + ".log", "env --default-signal=INT muster keeper apply");
         awaitText(version + ".log", step);
         run(0, "kill -" + signal + " " + command.pid());
-        assertThat(command.waitFor()).as(step).isNotZero();
+        assertThat(command.awaitExit().code()).as(step).isNotZero();
         if (signal.equals("INT")) {
             awaitText(version + ".log", "the keeper continues the deployment");
         }
@@ -192,8 +191,8 @@ final class KeeperDeployIT {
                 """.formatted(folder, version);
     }
 
-    private Process startKeeper(String prefix, String awaitedUnit) throws IOException {
-        Process keeper = start(
+    private Child startKeeper(String prefix, String awaitedUnit) throws IOException {
+        Child keeper = start(
                 "keeper.log",
                 prefix + " muster keeper run --manifests manifests --data \"$MUSTER_KEEPER_DATA\" --endpoints "
                         + endpoints);
@@ -218,13 +217,12 @@ final class KeeperDeployIT {
                 Files.writeString(folder.resolve(file), text), PosixFilePermissions.fromString("rw-------"));
     }
 
-    private Process start(String log, String command) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder("sh", "-c", "exec " + command)
-                .directory(folder.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve(log).toFile());
-        builder.environment().putAll(variables());
-        Process process = builder.start();
+    private Child start(String log, String command) throws IOException {
+        Files.deleteIfExists(folder.resolve(log));
+        Child process = Child.of("sh", "-c", "exec " + command)
+                .in(folder)
+                .with(variables())
+                .start(folder.resolve(log));
         processes.add(process);
         return process;
     }

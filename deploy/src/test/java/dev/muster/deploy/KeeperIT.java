@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.muster.deploy.Script.Result;
+import dev.muster.support.Child;
+import dev.muster.support.Child.Result;
 import dev.muster.support.FreePorts;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +41,7 @@ final class KeeperIT {
     private Path folder;
 
     private final List<String> units = new ArrayList<>();
-    private @Nullable Process keeper;
+    private @Nullable Child keeper;
 
     @BeforeEach
     void makeFolder() throws IOException {
@@ -60,10 +60,7 @@ final class KeeperIT {
                 folder.resolve("data").toString(),
                 "--endpoints",
                 "none"));
-        keeper = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(new File(folder.toFile(), "log"))
-                .start();
+        keeper = Child.of(command).start(folder.resolve("log"));
     }
 
     @AfterEach
@@ -74,7 +71,7 @@ final class KeeperIT {
         for (String unit : units) {
             control().stop(unit);
         }
-        keeper.destroyForcibly().waitFor();
+        keeper.kill();
     }
 
     @Test
@@ -139,7 +136,7 @@ final class KeeperIT {
         manifest("parent", "argv: [/bin/sh, -c, 'while :; do (sleep 0.1 &); sleep 0.1; done']");
         startKeeper("unshare", "--pid", "--fork", "--mount-proc", "--kill-child");
         control().awaitPhase("parent", "ready");
-        ProcessHandle init = keeper.children().findFirst().orElseThrow();
+        ProcessHandle init = keeper.process().children().findFirst().orElseThrow();
 
         await().during(Duration.ofSeconds(2)).atMost(Duration.ofSeconds(10)).until(() -> zombies(init) < 10);
     }

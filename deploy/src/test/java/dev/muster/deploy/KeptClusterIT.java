@@ -4,7 +4,7 @@ package dev.muster.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.muster.deploy.Script.Result;
+import dev.muster.support.Child.Result;
 import dev.muster.support.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -109,12 +109,8 @@ final class KeptClusterIT {
 
     /** Returns the last lines that the keeper and the nodes have logged. */
     private String logs() {
-        try {
-            return Script.run(folder, Map.of(), "tail", "-n", "15", "keeper/keeper.log", "n1/log", "n2/log", "n3/log")
+        return Script.run(folder, Map.of(), "tail", "-n", "15", "keeper/keeper.log", "n1/log", "n2/log", "n3/log")
                     .text();
-        } catch (IOException | InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
     }
 
     private List<Long> pids() {

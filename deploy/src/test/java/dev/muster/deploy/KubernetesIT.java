@@ -12,7 +12,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import dev.muster.deploy.Script.Result;
+import dev.muster.support.Child.Result;
 import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;

@@ -4,7 +4,8 @@ package dev.muster.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.muster.deploy.Script.Result;
+import dev.muster.support.Child;
+import dev.muster.support.Child.Result;
 import dev.muster.support.FreePorts;
 import java.io.IOException;
 import java.io.Writer;
@@ -57,26 +58,23 @@ final class LargeFilesIT {
     private Path folder;
 
     private String endpoint = "";
-    private Process node;
+    private Child node;
 
     @BeforeEach
     void startNode() throws IOException {
         endpoint = "127.0.0.1:" + FreePorts.forNodes(1);
-        ProcessBuilder builder = new ProcessBuilder(
-                        MUSTER, "server", "--node=n1", "--data=data", "--peers=n1=" + endpoint)
-                .directory(folder.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("node.log").toFile());
-        builder.environment().keySet().removeIf(name -> name.startsWith("MUSTER_"));
-        builder.environment().putAll(Map.of("MUSTER_HEAP", "1g", "MUSTER_JAVA_OPTS", "-XX:TieredStopAtLevel=1"));
-        node = builder.start();
+        node = Child.of(MUSTER, "server", "--node=n1", "--data=data", "--peers=n1=" + endpoint)
+                .in(folder)
+                .without("MUSTER_.*")
+                .with(Map.of("MUSTER_HEAP", "1g", "MUSTER_JAVA_OPTS", "-XX:TieredStopAtLevel=1"))
+                .start(folder.resolve("node.log"));
         await().atMost(Duration.ofMinutes(2))
                 .until(() -> muster("lock first -- true").code() == 0);
     }
 
     @AfterEach
     void stopNode() throws InterruptedException {
-        node.destroyForcibly().waitFor();
+        node.kill();
     }
 
     @ParameterizedTest

@@ -4,7 +4,8 @@ package dev.muster.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.muster.deploy.Script.Result;
+import dev.muster.support.Child;
+import dev.muster.support.Child.Result;
 import dev.muster.support.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -64,7 +65,7 @@ final class LockCommandIT {
             """;
 
     private static String endpoint = "";
-    private static Process node;
+    private static Child node;
 
     @TempDir
     private Path folder;
@@ -72,26 +73,24 @@ final class LockCommandIT {
     @BeforeAll
     static void startNode(@TempDir Path data) throws IOException {
         endpoint = "127.0.0.1:" + FreePorts.forNodes(1);
-        ProcessBuilder builder = new ProcessBuilder(
+        node = Child.of(
                         BIN + "/muster",
                         "server",
                         "--node=n1",
                         "--data=data",
                         "--listen=" + endpoint,
                         "--peers=n1=" + endpoint)
-                .directory(data.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(data.resolve("node.log").toFile());
-        builder.environment().keySet().removeIf(name -> name.startsWith("MUSTER_"));
-        builder.environment().put("MUSTER_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
-        node = builder.start();
+                .in(data)
+                .without("MUSTER_.*")
+                .with(Map.of("MUSTER_JAVA_OPTS", "-XX:TieredStopAtLevel=1"))
+                .start(data.resolve("node.log"));
         await().atMost(Duration.ofMinutes(2))
                 .until(() -> bash(data, "muster lock first -- true").code() == 0);
     }
 
     @AfterAll
     static void stopNode() throws InterruptedException {
-        node.destroyForcibly().waitFor();
+        node.kill();
     }
 
     @Test

@@ -3,7 +3,7 @@ package dev.muster.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.muster.deploy.Script.Result;
+import dev.muster.support.Child.Result;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

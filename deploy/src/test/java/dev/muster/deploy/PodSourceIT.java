@@ -10,6 +10,7 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceView;
 import dev.muster.server.testing.MusterTestServer;
+import dev.muster.support.Child;
 import dev.muster.support.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,7 +45,7 @@ final class PodSourceIT {
     private static final String MUSTER = Rack.DISTRIBUTION.resolve("bin/muster").toString();
     private static final int PODS = 50;
 
-    private final List<Process> mirrors = new ArrayList<>();
+    private final List<Child> mirrors = new ArrayList<>();
     private final Deque<AutoCloseable> started = new ArrayDeque<>();
     private Path folder;
     private ControlPlane controlPlane;
@@ -209,7 +210,7 @@ final class PodSourceIT {
 
         long firstLease = copies("orders").get(0).listing().lease();
         controlPlane.killApiServer();
-        mirrors.get(0).destroyForcibly().waitFor();
+        mirrors.get(0).kill();
         await().until(() ->
                 copies("orders").stream().noneMatch(copy -> copy.listing().lease() == firstLease));
         await().until(() -> client.lookup(LookupQuery.of("mirror").namespace("muster"))
@@ -261,15 +262,12 @@ final class PodSourceIT {
     }
 
     private void startMirror() throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(MUSTER, "mirror", "sites.yaml")
-                .directory(folder.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(
-                        folder.resolve("mirror-" + mirrors.size() + ".log").toFile());
-        builder.environment().putAll(variables());
-        Process mirror = builder.start();
+        Child mirror = Child.of(MUSTER, "mirror", "sites.yaml")
+                .in(folder)
+                .with(variables())
+                .start(folder.resolve("mirror-" + mirrors.size() + ".log"));
         mirrors.add(mirror);
-        started.push(() -> mirror.destroyForcibly().waitFor());
+        started.push(() -> mirror.kill());
     }
 
     /** The sites are named s0, s1 and so on. */
@@ -283,12 +281,12 @@ final class PodSourceIT {
     }
 
     private String exits(int code, String commands) throws Exception {
-        Script.Result result = shell(commands);
+        Child.Result result = shell(commands);
         assertThat(result.code()).as(commands + "\n" + result.text()).isEqualTo(code);
         return result.text();
     }
 
-    private Script.Result shell(String commands) throws Exception {
+    private Child.Result shell(String commands) throws Exception {
         return Script.run(folder, variables(), "bash", "-eo", "pipefail", "-c", "umask 077\n" + commands);
     }
 

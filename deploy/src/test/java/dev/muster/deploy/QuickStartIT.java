@@ -3,8 +3,8 @@ package dev.muster.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.muster.deploy.Script.Result;
 import dev.muster.quickstart.QuickStart;
+import dev.muster.support.Child.Result;
 import dev.muster.support.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;

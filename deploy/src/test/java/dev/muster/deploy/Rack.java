@@ -4,7 +4,8 @@ package dev.muster.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.muster.deploy.Script.Result;
+import dev.muster.support.Child.Result;
+import dev.muster.support.Jvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -288,7 +289,7 @@ final class Rack {
 
     private static Stream<String> javaCommand(Class<?> main, String... arguments) {
         Stream<String> java = Stream.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                Jvm.JAVA,
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 // The program runs in another folder.

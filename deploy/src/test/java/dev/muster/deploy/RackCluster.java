@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.cli.Main;
-import dev.muster.deploy.Script.Result;
+import dev.muster.support.Child.Result;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;

@@ -3,11 +3,14 @@ package dev.muster.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.support.Child;
+import dev.muster.support.Jvm;
 import java.io.File;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -25,28 +28,16 @@ final class DnsCacheSettingsTest {
     /** Runs in a separate JVM, because the settings have an effect only before the first lookup. */
     @Test
     void nodeWithANewAddressIsFoundSoon() throws Exception {
-        Process node = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        Child.Result node = Child.of(
+                        Jvm.JAVA,
                         "-Djdk.net.hosts.file=" + folder.resolve("hosts"),
                         "-cp",
-                        classes(DnsCacheSettings.class) + File.pathSeparator + classes(Lookup.class),
+                        Jvm.classPathOf(DnsCacheSettings.class) + File.pathSeparator + Jvm.classPathOf(Lookup.class),
                         Lookup.class.getName(),
                         folder.resolve("hosts").toString())
-                .inheritIO()
-                .start();
-        try {
-            assertThat(node.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS))
-                    .as("the new address is used within %s s", TIMEOUT_SECONDS)
-                    .isTrue();
-            assertThat(node.exitValue()).isZero();
-        } finally {
-            node.destroyForcibly();
-        }
-    }
+                .run(Duration.ofSeconds(TIMEOUT_SECONDS));
 
-    private static String classes(Class<?> type) throws Exception {
-        return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI())
-                .toString();
+        assertThat(node.code()).as(node.text()).isZero();
     }
 
     /** Resolves a host name, changes its address, and ends when it resolves to the new address. */

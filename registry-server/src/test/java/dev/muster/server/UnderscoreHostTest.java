@@ -4,7 +4,9 @@ package dev.muster.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.support.Child;
 import dev.muster.support.FreePorts;
+import dev.muster.support.Jvm;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -14,6 +16,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,22 +35,14 @@ final class UnderscoreHostTest {
     void nodeServesAndReachesItself() throws Exception {
         Files.writeString(folder.resolve("hosts"), "127.0.0.1 " + HOST + "\n");
         int port = FreePorts.forNodes(1);
-        Path log = folder.resolve("log");
-        Process node = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-Djdk.net.hosts.file=" + folder.resolve("hosts"),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Main.class.getName(),
-                        "--node=n1",
-                        "--peers=n1=" + HOST + ":" + port,
-                        "--insecure=true",
-                        "--data=" + folder.resolve("data"))
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        try {
+        List<String> command = Jvm.command(
+                List.of("-Djdk.net.hosts.file=" + folder.resolve("hosts")),
+                Main.class,
+                "--node=n1",
+                "--peers=n1=" + HOST + ":" + port,
+                "--insecure=true",
+                "--data=" + folder.resolve("data"));
+        try (Child node = Child.of(command).start(folder.resolve("log"))) {
             HttpRequest request = HttpRequest.newBuilder(
                             URI.create("http://127.0.0.1:" + (port + HTTP_OFFSET) + "/v1/cluster"))
                     .build();
@@ -61,9 +56,7 @@ final class UnderscoreHostTest {
             assertThat(cluster)
                     .contains("\"address\":\"" + HOST + ":" + port + "\"", "\"status\":")
                     .doesNotContain("\"problem\"");
-            assertThat(log).content().doesNotContain("Exception", "ERROR");
-        } finally {
-            node.destroyForcibly().waitFor();
+            assertThat(node.output()).doesNotContain("Exception", "ERROR");
         }
     }
 

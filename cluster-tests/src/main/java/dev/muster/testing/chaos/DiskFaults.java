@@ -3,8 +3,8 @@ package dev.muster.testing.chaos;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.support.Exit;
 import dev.muster.testing.DataFiles;
-import dev.muster.testing.Exit;
 import dev.muster.testing.FaultyDisk;
 import dev.muster.testing.LogFiles;
 import dev.muster.testing.TestCluster;

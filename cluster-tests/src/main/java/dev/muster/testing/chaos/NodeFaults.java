@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.muster.client.EventQuery;
 import dev.muster.client.EventType;
 import dev.muster.client.MusterClient;
+import dev.muster.support.Child;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import dev.muster.testing.WallClock;
@@ -40,10 +41,9 @@ final class NodeFaults {
     /** The process gets a tenth of a processor. */
     static Nemesis.InjectedFault starve(TestNode node) {
         long before = contextSwitches(node.pid());
-        Process starving = start("sh", "-c", PAUSE_LOOP.formatted(node.pid()));
+        Child starving = Child.of("sh", "-c", PAUSE_LOOP.formatted(node.pid())).start(node.log());
         node.allowExit(() -> {
-            starving.destroyForcibly();
-            awaitExitCode(starving);
+            starving.kill();
             node.resume();
         });
         return Nemesis.injected(node.name(), () -> {
@@ -121,8 +121,9 @@ final class NodeFaults {
     }
 
     private static void limit(long pid, long files) {
-        Process setting = start("prlimit", "--pid", Long.toString(pid), "--nofile=" + files + ":");
-        if (awaitExitCode(setting) != 0) {
+        Child.Result setting = Child.of("prlimit", "--pid", Long.toString(pid), "--nofile=" + files + ":")
+                .run();
+        if (setting.code() != 0) {
             throw new AssertionError("prlimit refused to let process " + pid + " have " + files + " files");
         }
     }
@@ -169,23 +170,6 @@ final class NodeFaults {
             socket.close();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    private static Process start(String... command) {
-        try {
-            return new ProcessBuilder(command).start();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static int awaitExitCode(Process process) {
-        try {
-            return process.waitFor();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
         }
     }
 }

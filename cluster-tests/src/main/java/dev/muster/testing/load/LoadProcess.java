@@ -3,7 +3,7 @@ package dev.muster.testing.load;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.muster.testing.JavaChild;
+import dev.muster.support.Child;
 import dev.muster.testing.Release;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.history.History;
@@ -25,11 +25,11 @@ public final class LoadProcess implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final String name;
-    private final JavaChild process;
+    private final Child process;
     private final History history = new History();
     private long read;
 
-    private LoadProcess(String name, JavaChild process) {
+    private LoadProcess(String name, Child process) {
         this.name = name;
         this.process = process;
     }
@@ -38,7 +38,7 @@ public final class LoadProcess implements AutoCloseable {
     public static LoadProcess start(TestCluster cluster, Release release, String name) {
         List<String> arguments = new ArrayList<>(List.of(name));
         arguments.addAll(List.of(cluster.endpoints()));
-        JavaChild process = JavaChild.start(release, cluster.folder(), name, LoadProgram.class.getName(), arguments);
+        Child process = release.start(cluster.folder(), name, LoadProgram.class.getName(), arguments);
         return cluster.closedWithCluster(new LoadProcess(name, process));
     }
 

@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.muster.support.Child;
 import dev.muster.support.PortBlock;
 import dev.muster.testing.Programs;
 import dev.muster.testing.TestCluster;
@@ -15,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
@@ -22,12 +24,12 @@ import java.util.stream.Stream;
 
 /** A process of Alertmanager, and a webhook to which it sends each alert by itself. Thread-safe. */
 final class Alertmanager implements AutoCloseable {
-    private static final int MAX_SECONDS = 360;
+    private static final Duration LIFETIME = Duration.ofMinutes(6);
 
     private final List<String> received = new CopyOnWriteArrayList<>();
     private final PortBlock ports;
     private final HttpServer webhook;
-    private final Process process;
+    private final Child process;
     private final String address;
 
     /** Skips the test if the program is not on the path. */
@@ -44,17 +46,14 @@ final class Alertmanager implements AutoCloseable {
                         webhook.getAddress().getPort()));
         ports = PortBlock.reserve(1);
         address = "127.0.0.1:" + ports.port(0);
-        process = new ProcessBuilder(
-                        "timeout",
-                        String.valueOf(MAX_SECONDS),
+        process = Child.of(
                         program.toString(),
                         "--config.file=" + file,
                         "--storage.path=" + folder.resolve("data"),
                         "--cluster.listen-address=",
                         "--web.listen-address=" + address)
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("alertmanager.log").toFile())
-                .start();
+                .lifetime(LIFETIME)
+                .start(folder.resolve("alertmanager.log"));
     }
 
     String address() {
@@ -84,8 +83,7 @@ final class Alertmanager implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroy();
-        process.onExit().join();
+        process.stop();
         webhook.stop(0);
         ports.close();
     }

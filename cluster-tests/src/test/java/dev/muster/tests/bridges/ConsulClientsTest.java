@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.muster.client.MusterClient;
 import dev.muster.client.Registration;
 import dev.muster.client.ServiceInstance;
+import dev.muster.support.Jvm;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.TestCluster;
 import java.io.File;
@@ -109,7 +110,7 @@ final class ConsulClientsTest {
                 cluster.folder(),
                 "orbitz",
                 List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        Jvm.JAVA,
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
                         "-Djdk.net.hosts.file=" + hosts,

@@ -9,8 +9,10 @@ import dev.muster.client.InstanceStatus;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
+import dev.muster.support.Child;
+import dev.muster.support.Jvm;
 import dev.muster.testing.ClusterTest;
-import dev.muster.testing.JavaChild;
+import dev.muster.testing.Release;
 import dev.muster.testing.TcpProxy;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
@@ -113,7 +115,7 @@ final class ConsulRegistrationClientsTest {
         MusterClient muster = cluster.client();
         String host = "127.0.0.2";
         int port = cluster.sparePort();
-        JavaChild checker = JavaChild.start(
+        Child checker = Release.startCurrent(
                 cluster.folder(),
                 "checker",
                 "dev.muster.cli.Main",
@@ -208,7 +210,7 @@ final class ConsulRegistrationClientsTest {
                 cluster.folder(),
                 "billing",
                 List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        Jvm.JAVA,
                         "-Xmx128m",
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",

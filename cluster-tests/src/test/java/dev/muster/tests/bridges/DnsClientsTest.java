@@ -4,9 +4,12 @@ package dev.muster.tests.bridges;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.muster.support.Child;
+import dev.muster.support.Jvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,9 +27,7 @@ final class DnsClientsTest {
                 Path.of("target", "cluster-tests", "dns").toAbsolutePath());
         Path resolver = Files.writeString(folder.resolve("resolv.conf"), "nameserver 127.0.0.1\n");
         Path log = folder.resolve("clients.log");
-        Process clients = new ProcessBuilder(
-                        "timeout",
-                        "290",
+        Child clients = Child.of(
                         "unshare",
                         "--net",
                         "--mount",
@@ -40,7 +41,7 @@ final class DnsClientsTest {
                         "ip link set lo up && ip address add 10.255.255.1/32 dev lo && mount --bind '" + resolver
                                 + "' /etc/resolv.conf && exec \"$@\"",
                         "sh",
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        Jvm.JAVA,
                         "-Xmx192m",
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
@@ -48,10 +49,10 @@ final class DnsClientsTest {
                         "-cp",
                         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
                         DnsClients.class.getName())
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        int code = clients.waitFor();
-        assertThat(code).as(Files.readString(log)).isZero();
+                .lifetime(Duration.ofSeconds(290))
+                .start(log);
+        assertThat(clients.awaitExit(Duration.ofMinutes(6)).code())
+                .as(clients::output)
+                .isZero();
     }
 }

@@ -4,6 +4,8 @@ package dev.muster.tests.bridges;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.support.Child;
+import dev.muster.support.Jvm;
 import dev.muster.testing.Programs;
 import java.io.File;
 import java.io.IOException;
@@ -17,7 +19,7 @@ import org.awaitility.core.ConditionFactory;
 
 /** A program that knows nothing of Muster, and prints to a log which instances it knows. */
 final class ForeignProgram implements AutoCloseable {
-    private static final String MAX_SECONDS = "360";
+    private static final Duration LIFETIME = Duration.ofMinutes(6);
     /** Libraries of other programs, among which can be one of another Python. */
     static final String LIBRARIES = "LD_LIBRARY_PATH";
 
@@ -26,28 +28,14 @@ final class ForeignProgram implements AutoCloseable {
 
     private static final Path SPRING = Path.of("..", "integrations", "tests", "bridge-spring", "3");
 
-    private final Process process;
-    private final Path log;
+    private final Child process;
 
-    private ForeignProgram(Process process, Path log) {
+    private ForeignProgram(Child process) {
         this.process = process;
-        this.log = log;
     }
 
     static ForeignProgram start(Path folder, String name, List<String> command) {
-        Path log = folder.resolve(name + ".log");
-        List<String> bounded = new ArrayList<>(List.of("timeout", MAX_SECONDS));
-        bounded.addAll(command);
-        try {
-            return new ForeignProgram(
-                    new ProcessBuilder(bounded)
-                            .redirectErrorStream(true)
-                            .redirectOutput(log.toFile())
-                            .start(),
-                    log);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return new ForeignProgram(Child.of(command).lifetime(LIFETIME).start(folder.resolve(name + ".log")));
     }
 
     /** Starts the application with Spring Boot 2, 3 or 4. */
@@ -63,7 +51,7 @@ final class ForeignProgram implements AutoCloseable {
                     + File.pathSeparator
                     + Files.readString(module.resolve("target/run.classpath"));
             List<String> command = new ArrayList<>(List.of(
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                    Jvm.JAVA,
                     "-Xmx128m",
                     "-XX:+UseSerialGC",
                     "-XX:TieredStopAtLevel=1",
@@ -111,19 +99,8 @@ final class ForeignProgram implements AutoCloseable {
     }
 
     private static void requireSuccess(String problem, String... command) {
-        try {
-            Process found = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            if (found.waitFor() != 0) {
-                throw Programs.skipped(problem);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
+        if (Child.of(command).run().code() != 0) {
+            throw Programs.skipped(problem);
         }
     }
 
@@ -149,19 +126,12 @@ final class ForeignProgram implements AutoCloseable {
 
     /** Waits until the program has printed a line with this pattern. */
     void awaitPrinted(String pattern) {
-        awaitLine().untilAsserted(() -> assertThat(Files.readString(log)).containsPattern(pattern));
+        awaitLine().untilAsserted(() -> assertThat(process.output()).containsPattern(pattern));
     }
 
     /** Returns the calls that have failed, as the program has printed them. */
     List<String> failures() {
-        try {
-            return Files.readString(log)
-                    .lines()
-                    .filter(line -> line.startsWith("failed "))
-                    .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return lines("failed ");
     }
 
     /** Sends SIGSTOP. */
@@ -175,40 +145,32 @@ final class ForeignProgram implements AutoCloseable {
     }
 
     private void signal(String name) {
-        for (ProcessHandle program : process.descendants().toList()) {
-            try {
-                Process kill = new ProcessBuilder("sh", "-c", "kill -" + name + " " + program.pid()).start();
-                assertThat(kill.onExit().join().exitValue()).isZero();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
+        process.process().descendants().forEach(program -> Child.signal(name, program.pid()));
     }
 
     /** Sends SIGKILL, and waits for the end. */
     void kill() {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.onExit().join();
+        process.close();
     }
 
     private ConditionFactory awaitLine() {
-        return await("see " + log)
+        return await("see " + process.log())
                 .atMost(LONGEST_WAIT)
                 .pollInterval(Duration.ofMillis(100))
-                .failFast("the program has ended, see " + log, () -> !process.isAlive());
+                .failFast("the program has ended, see " + process.log(), () -> !process.isAlive());
     }
 
-    private String lastLine() throws IOException {
-        List<String> lines = Files.readString(log)
-                .lines()
-                .filter(line -> line.startsWith("knows "))
-                .toList();
+    private List<String> lines(String prefix) {
+        return process.output().lines().filter(line -> line.startsWith(prefix)).toList();
+    }
+
+    private String lastLine() {
+        List<String> lines = lines("knows ");
         return lines.isEmpty() ? "" : lines.get(lines.size() - 1);
     }
 
     @Override
     public void close() {
-        process.destroy();
-        process.onExit().join();
+        process.stop();
     }
 }

@@ -1,18 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.tests.bridges;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.muster.client.AccessAdmin;
+import dev.muster.support.Child;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.ClusterTest.Tls;
 import dev.muster.testing.Programs;
 import dev.muster.testing.TestCluster;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,7 +35,7 @@ final class GeneratedClientsTest {
         Path folder = Files.createDirectories(cluster.folder().resolve("python"));
         List<String> libraries =
                 List.of(python, "-c", "import dateutil, urllib3; from pydantic import field_validator");
-        if (new ProcessBuilder(libraries).start().waitFor() != 0) {
+        if (Child.of(libraries).run().code() != 0) {
             throw Programs.skipped("python3 lacks one of dateutil, urllib3 and pydantic 2");
         }
         String token = describe(cluster, folder);
@@ -103,12 +102,10 @@ final class GeneratedClientsTest {
         return cluster.tls().orElseThrow().authorities().toAbsolutePath().toString();
     }
 
-    private static void run(TestCluster cluster, Path folder, String... command)
-            throws IOException, InterruptedException {
-        ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
-        builder.environment().put("NODE_EXTRA_CA_CERTS", authority(cluster));
-        Process process = builder.redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as("%s: %s", List.of(command), output).isZero();
+    private static void run(TestCluster cluster, Path folder, String... command) {
+        Child.of(command)
+                .in(folder)
+                .with(Map.of("NODE_EXTRA_CA_CERTS", authority(cluster)))
+                .runOrFail();
     }
 }

@@ -8,8 +8,9 @@ import dev.muster.client.FleetAdmin;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
+import dev.muster.support.Child;
 import dev.muster.testing.ClusterTest;
-import dev.muster.testing.JavaChild;
+import dev.muster.testing.Release;
 import dev.muster.testing.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -63,7 +64,7 @@ final class MonitoringDeploymentsTest {
             scrape_timeout: 2s
             static_configs: [{targets: ['127.0.0.1:%d'], labels: {namespace: muster}}]
         """.formatted(cluster.node(1).port() + 2)));
-        Deque<JavaChild> pods = new ArrayDeque<>(List.of(start(cluster, 0), start(cluster, 1)));
+        Deque<Child> pods = new ArrayDeque<>(List.of(start(cluster, 0), start(cluster, 1)));
         await().until(() -> !prometheus
                 .query("muster_service_instances{state='serving'} == 2")
                 .isEmpty());
@@ -82,7 +83,7 @@ final class MonitoringDeploymentsTest {
         assertThat(prometheus.query(ALERTS)).isEmpty();
         assertThat(prometheus.query("muster_host_condition")).hasSize(REPLICAS);
 
-        pods.forEach(JavaChild::kill);
+        pods.forEach(Child::kill);
         await().until(() -> !prometheus.query(DOWN).isEmpty());
         cluster.node(1).stop();
         await().until(() -> !prometheus.query("up == 0").isEmpty());
@@ -100,8 +101,8 @@ final class MonitoringDeploymentsTest {
         return client.lookup(LookupQuery.of("web")).instances().size();
     }
 
-    private static JavaChild start(TestCluster cluster, int number) {
-        JavaChild pod = JavaChild.start(
+    private static Child start(TestCluster cluster, int number) {
+        Child pod = Release.startCurrent(
                 cluster.folder(),
                 "pod-" + number,
                 Pod.class.getName(),

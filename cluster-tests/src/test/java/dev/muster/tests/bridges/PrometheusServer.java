@@ -3,6 +3,7 @@ package dev.muster.tests.bridges;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
+import dev.muster.support.Child;
 import dev.muster.testing.Programs;
 import dev.muster.testing.TestCluster;
 import java.io.IOException;
@@ -22,14 +23,14 @@ import java.util.stream.StreamSupport;
 /** A process of Prometheus that learns the nodes of a cluster from any of them, and scrapes them twice a second. */
 final class PrometheusServer implements AutoCloseable {
     private static final int HTTP_PORT_OFFSET = 2;
-    private static final int MAX_SECONDS = 360;
+    private static final Duration LIFETIME = Duration.ofMinutes(6);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
     private final HttpClient http = HttpClient.newHttpClient();
-    private final Process process;
+    private final Child process;
     private final int port;
 
-    private PrometheusServer(Process process, int port) {
+    private PrometheusServer(Child process, int port) {
         this.process = process;
         this.port = port;
     }
@@ -61,16 +62,13 @@ final class PrometheusServer implements AutoCloseable {
                 "global: {scrape_interval: 500ms, scrape_timeout: 500ms, evaluation_interval: 500ms}\n"
                         + configuration);
         int port = cluster.sparePort();
-        Process process = new ProcessBuilder(
-                        "timeout",
-                        String.valueOf(MAX_SECONDS),
+        Child process = Child.of(
                         program.toString(),
                         "--config.file=" + file,
                         "--storage.tsdb.path=" + folder.resolve("data"),
                         "--web.listen-address=127.0.0.1:" + port)
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("prometheus.log").toFile())
-                .start();
+                .lifetime(LIFETIME)
+                .start(folder.resolve("prometheus.log"));
         return new PrometheusServer(process, port);
     }
 
@@ -127,7 +125,6 @@ final class PrometheusServer implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroy();
-        process.onExit().join();
+        process.stop();
     }
 }

@@ -4,6 +4,7 @@ package dev.muster.tests.bridges;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.cli.InProcessCli;
+import dev.muster.support.Jvm;
 import dev.muster.testing.TcpProxy;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
@@ -102,7 +103,7 @@ final class XdsPrograms {
         List<String> command = new ArrayList<>(List.of(
                 "env",
                 variable(cluster, "java", bootstrap),
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                Jvm.JAVA,
                 "-Xmx128m",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1"));

@@ -10,8 +10,8 @@ import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceView;
 import dev.muster.config.check.CheckResult;
+import dev.muster.support.Child;
 import dev.muster.testing.ClusterTest;
-import dev.muster.testing.JavaChild;
 import dev.muster.testing.TestCluster;
 import dev.muster.tls.TlsFiles;
 import java.io.IOException;
@@ -34,12 +34,12 @@ final class CheckerProcessTest {
         ServiceView db = client.view("db");
         LookupQuery checkers = LookupQuery.of("checker.default").namespace("muster");
 
-        JavaChild reader = targets.startChecker(cluster, "reader", credentials(cluster, "reader"));
+        Child reader = targets.startChecker(cluster, "reader", credentials(cluster, "reader"));
         assertThat(reader.awaitExit(ofMinutes(1)).code()).as(reader::output).isEqualTo(4);
         assertThat(reader.output()).contains("PERMISSION_DENIED");
 
         String[] keeper = credentials(cluster, "keeper");
-        List<JavaChild> both =
+        List<Child> both =
                 List.of(targets.startChecker(cluster, "one", keeper), targets.startChecker(cluster, "two", keeper));
         await().until(() -> client.lookup(checkers).instances().size() == 2
                 && db.instances().size() == 1);

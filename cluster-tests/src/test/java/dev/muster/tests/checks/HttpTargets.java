@@ -5,7 +5,8 @@ import dev.muster.client.Change;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.check.Check;
-import dev.muster.testing.JavaChild;
+import dev.muster.support.Child;
+import dev.muster.testing.Release;
 import dev.muster.testing.TestCluster;
 import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
@@ -59,13 +60,13 @@ public final class HttpTargets implements AutoCloseable {
     }
 
     /** Starts a checker that may probe only these servers. It ends with the cluster. */
-    public JavaChild startChecker(TestCluster cluster, String log, String... options) {
+    public Child startChecker(TestCluster cluster, String log, String... options) {
         List<String> arguments = new ArrayList<>(List.of(
                 "checker",
                 "--endpoints=" + String.join(",", cluster.endpoints()),
                 ports.stream().map(String::valueOf).collect(Collectors.joining(",", "--allow=127.0.0.1:", ""))));
         arguments.addAll(List.of(options));
-        JavaChild checker = JavaChild.start(cluster.folder(), log, "dev.muster.cli.Main", arguments);
+        Child checker = Release.startCurrent(cluster.folder(), log, "dev.muster.cli.Main", arguments);
         cluster.<AutoCloseable>closedWithCluster(checker::kill);
         return checker;
     }

@@ -9,8 +9,9 @@ import dev.muster.client.EventQuery;
 import dev.muster.client.EventType;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceSummary;
+import dev.muster.support.Child;
 import dev.muster.testing.ClusterTest;
-import dev.muster.testing.JavaChild;
+import dev.muster.testing.Release;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import java.io.IOException;
@@ -42,23 +43,23 @@ final class InterruptedApplyTest {
         MusterClient client = cluster.client(builder -> builder.requestTimeout(TIMEOUT));
         writeFile();
 
-        JavaChild stopped = apply(cluster, "stopped");
+        Child stopped = apply(cluster, "stopped");
         await().atMost(TIMEOUT).until(() -> count(client) > 0);
         stopped.stop();
         assertThat(stopped.output()).contains("interrupted: some changes may be written");
 
-        JavaChild first = apply(cluster, "first");
+        Child first = apply(cluster, "first");
         TestNode leader = killLeaderAt(count(client) + INSTANCES / 10, cluster, client, first);
         first.kill();
         leader.restart();
 
-        JavaChild second = apply(cluster, "second");
+        Child second = apply(cluster, "second");
         leader = killLeaderAt(INSTANCES / 2, cluster, client, second);
         second.resume();
         assertThat(second.awaitExit(TIMEOUT).code()).as(second::output).isZero();
         leader.restart();
 
-        JavaChild third = apply(cluster, "third");
+        Child third = apply(cluster, "third");
         assertThat(third.awaitExit(TIMEOUT).code()).isZero();
         assertThat(third.output()).contains("0 added, 0 changed, 0 removed, 10000 unchanged");
         assertThat(count(client)).isEqualTo(INSTANCES);
@@ -67,7 +68,7 @@ final class InterruptedApplyTest {
     }
 
     /** Pauses the command in the middle of its writes, and kills the leader. */
-    private static TestNode killLeaderAt(int instances, TestCluster cluster, MusterClient client, JavaChild apply) {
+    private static TestNode killLeaderAt(int instances, TestCluster cluster, MusterClient client, Child apply) {
         await().atMost(TIMEOUT).until(() -> !apply.isAlive() || count(client) >= instances);
         assertThat(apply.isAlive()).as(apply::output).isTrue();
         apply.pause();
@@ -88,9 +89,9 @@ final class InterruptedApplyTest {
                         .toList());
     }
 
-    private JavaChild apply(TestCluster cluster, String name) {
+    private Child apply(TestCluster cluster, String name) {
         String endpoints = "--endpoints=" + String.join(",", cluster.endpoints());
-        JavaChild child = JavaChild.start(
+        Child child = Release.startCurrent(
                 folder,
                 name,
                 "dev.muster.cli.Main",

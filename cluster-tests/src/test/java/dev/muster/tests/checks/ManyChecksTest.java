@@ -17,8 +17,8 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceView;
 import dev.muster.config.check.CheckResult;
+import dev.muster.support.Child;
 import dev.muster.testing.ClusterTest;
-import dev.muster.testing.JavaChild;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import java.nio.file.Path;
@@ -57,7 +57,7 @@ final class ManyChecksTest {
         List<ServiceView> views = IntStream.range(0, SERVICES)
                 .mapToObj(service -> register(client, targets, service))
                 .toList();
-        List<JavaChild> checkers = Stream.of("a", "b", "c")
+        List<Child> checkers = Stream.of("a", "b", "c")
                 .map(name -> targets.startChecker(cluster, name))
                 .toList();
         await().atMost(ofMinutes(2))
@@ -99,7 +99,7 @@ final class ManyChecksTest {
         return client.view("s" + service);
     }
 
-    private static void injectFaults(TestCluster cluster, List<JavaChild> checkers, HttpTargets targets) {
+    private static void injectFaults(TestCluster cluster, List<Child> checkers, HttpTargets targets) {
         checkers.get(0).kill();
         probeFor(PHASE, targets);
         checkers.get(1).pause();

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.tests.checks;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.security.auth.module.UnixSystem;
+import dev.muster.support.Child;
 import dev.muster.support.FreePorts;
 import dev.muster.testing.Programs;
 import java.io.IOException;
@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -21,29 +22,28 @@ import org.jspecify.annotations.Nullable;
 /** PostgreSQL or nginx on loopback. It ends by itself after some minutes. Not thread-safe. */
 final class RealServer implements AutoCloseable {
     private final int port;
-    private final ProcessBuilder command;
-    private @Nullable Process process;
+    private final Path log;
+    private final Child.Builder command;
+    private @Nullable Child process;
 
     private RealServer(int port, Path log, List<String> arguments) {
         this.port = port;
-        this.command = bounded(log, arguments);
+        this.log = log;
+        this.command = Child.of(arguments).lifetime(Duration.ofMinutes(5));
     }
 
     /** Creates a database in an empty folder. Skips the test if the program is missing. */
     static RealServer postgres(Path folder, Path log) throws IOException {
         Path program = Programs.find("postgres").toRealPath();
         int port = FreePorts.next();
-        Process init = bounded(
-                        log,
-                        withoutRoot(
-                                program.resolveSibling("initdb").toString(),
-                                "--no-sync",
-                                "--no-locale",
-                                "--auth=reject",
-                                "--username=owner",
-                                "--pgdata=" + folder))
-                .start();
-        assertThat(init.onExit().join().exitValue()).as("initdb, see %s", log).isZero();
+        Child.of(withoutRoot(
+                        program.resolveSibling("initdb").toString(),
+                        "--no-sync",
+                        "--no-locale",
+                        "--auth=reject",
+                        "--username=owner",
+                        "--pgdata=" + folder))
+                .runOrFail();
         return new RealServer(
                 port,
                 log,
@@ -95,54 +95,37 @@ final class RealServer implements AutoCloseable {
                 port, log, List.of(program.toString(), "-e", "stderr", "-p", folder.toString(), "-c", file.toString()));
     }
 
-    private static ProcessBuilder bounded(Path log, List<String> arguments) {
-        return new ProcessBuilder(Stream.concat(Stream.of("timeout", "300"), arguments.stream())
-                        .toList())
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-    }
-
     int port() {
         return port;
     }
 
     /** Starts the program, and waits until it listens. */
-    void start() throws IOException {
-        process = command.start();
-        await("the server listens; its output has a " + command.redirectOutput())
+    void start() {
+        process = command.start(log);
+        await("the server listens, see " + log)
                 .ignoreException(ConnectException.class)
                 .untilAsserted(() -> new Socket(InetAddress.getLoopbackAddress(), port).close());
     }
 
     /** Stops the process that accepts connections. The kernel still completes them. */
-    void freeze() throws IOException {
+    void freeze() {
         signal("STOP");
     }
 
-    void thaw() throws IOException {
+    void thaw() {
         signal("CONT");
     }
 
     /** Sends a signal to the process that accepts connections. */
-    void signal(String name) throws IOException {
-        long pid = Objects.requireNonNull(process)
-                .children()
-                .findFirst()
-                .orElseThrow()
-                .pid();
-        assertThat(new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid)
-                        .start()
-                        .onExit()
-                        .join()
-                        .exitValue())
-                .isZero();
+    void signal(String name) {
+        Process timeout = Objects.requireNonNull(process).process();
+        Child.signal(name, timeout.children().findFirst().orElseThrow().pid());
     }
 
     /** Ends the program in order, also if it is frozen. */
     void stop() {
         if (process != null) {
-            process.destroy();
-            process.onExit().join();
+            process.stop();
         }
     }
 

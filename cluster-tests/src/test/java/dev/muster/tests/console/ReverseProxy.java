@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.tests.console;
 
+import dev.muster.support.Child;
 import dev.muster.testing.Programs;
 import dev.muster.testing.TestCluster;
 import dev.muster.tls.authority.Subject;
@@ -11,18 +12,19 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A process of nginx, HAProxy or Caddy in front of the first node of a cluster. */
 final class ReverseProxy implements AutoCloseable {
     private static final Path MANUAL = Path.of("..", "docs/reference/http.md");
-    private static final int MAX_SECONDS = 180;
+    private static final Duration LIFETIME = Duration.ofMinutes(3);
 
-    private final Process process;
+    private final Child process;
     private final int port;
 
-    private ReverseProxy(Process process, int port) {
+    private ReverseProxy(Child process, int port) {
         this.process = process;
         this.port = port;
     }
@@ -92,13 +94,11 @@ final class ReverseProxy implements AutoCloseable {
             }
             default -> throw new IllegalArgumentException(program);
         };
-        ProcessBuilder builder = new ProcessBuilder("timeout", String.valueOf(MAX_SECONDS));
-        builder.command().addAll(command);
         // Caddy writes into the home folder.
-        builder.environment().put("HOME", folder.toAbsolutePath().toString());
-        Process process = builder.redirectErrorStream(true)
-                .redirectOutput(folder.resolve("log").toFile())
-                .start();
+        Child process = Child.of(command)
+                .with(Map.of("HOME", folder.toAbsolutePath().toString()))
+                .lifetime(LIFETIME)
+                .start(folder.resolve("log"));
         return new ReverseProxy(process, cluster.sparePort());
     }
 
@@ -117,7 +117,6 @@ final class ReverseProxy implements AutoCloseable {
     /** Ends the program at once. On request, it would wait until the browser closes its event stream. */
     @Override
     public void close() {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.onExit().join();
+        process.close();
     }
 }

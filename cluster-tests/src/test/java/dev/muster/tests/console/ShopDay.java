@@ -11,7 +11,8 @@ import dev.muster.client.LockRequest;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.check.Check;
-import dev.muster.testing.JavaChild;
+import dev.muster.support.Child;
+import dev.muster.testing.Release;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import java.io.IOException;
@@ -142,7 +143,7 @@ final class ShopDay {
         }
         String endpoints = "--endpoints=" + String.join(",", cluster.endpoints());
         List<String> arguments = List.of("checker", "--name=alpha", "--allow=127.0.0.1:" + port, endpoints);
-        JavaChild checker = JavaChild.start(cluster.folder(), "checker", "dev.muster.cli.Main", arguments);
+        Child checker = Release.startCurrent(cluster.folder(), "checker", "dev.muster.cli.Main", arguments);
         cluster.<AutoCloseable>closedWithCluster(checker::kill);
         awaitDatabases(3);
         return status;

@@ -16,8 +16,8 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.RegistryEvent;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceView;
+import dev.muster.support.Child;
 import dev.muster.testing.ClusterTest;
-import dev.muster.testing.JavaChild;
 import dev.muster.testing.KeeperHost;
 import dev.muster.testing.TestCluster;
 import java.io.IOException;
@@ -302,7 +302,7 @@ final class ApplyTest {
     void shutdownIsNoLossAndTheNextKeeperStartsTheUnits(TestCluster cluster) throws IOException {
         MusterClient client = cluster.client();
         app.define("v1");
-        JavaChild keeper = app.keep(cluster, "--lease=4s");
+        Child keeper = app.keep(cluster, "--lease=4s");
         long lease = app.listed(client).get(0).listing().lease();
 
         await("the shutdown")

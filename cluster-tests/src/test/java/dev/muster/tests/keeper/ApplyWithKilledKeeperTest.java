@@ -9,8 +9,8 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceView;
 import dev.muster.keeper.incident.Incident;
 import dev.muster.reserved.IncidentType;
+import dev.muster.support.Child;
 import dev.muster.testing.ClusterTest;
-import dev.muster.testing.JavaChild;
 import dev.muster.testing.KeeperHost;
 import dev.muster.testing.TestCluster;
 import java.io.IOException;
@@ -41,7 +41,7 @@ final class ApplyWithKilledKeeperTest {
 
     private final SmallService app = new SmallService(host);
 
-    private JavaChild keeper;
+    private Child keeper;
     private int deployments;
 
     @Test

@@ -4,13 +4,13 @@ package dev.muster.tests.keeper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.support.Child;
 import dev.muster.support.FreePorts;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.KeeperHost;
 import dev.muster.testing.Programs;
 import dev.muster.testing.TestCluster;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -57,7 +57,7 @@ final class DeployedPostgresTest {
         assertThat(unit.pid()).isEqualTo(old);
 
         output(sql("create table kept as select 42"));
-        Process connected = sql("select pg_sleep(170)").start();
+        Child connected = sql("select pg_sleep(170)").start(host.folder().resolve("connected.log"));
         try {
             await("the open connection")
                     .until(() -> output(sql("select count(*) from pg_stat_activity where wait_event = 'PgSleep'"))
@@ -65,7 +65,7 @@ final class DeployedPostgresTest {
             install(manifest, "new");
             Apply.begin(host).succeeds();
         } finally {
-            connected.destroyForcibly();
+            connected.close();
         }
 
         assertThat(unit.pid()).isNotEqualTo(old);
@@ -88,8 +88,8 @@ final class DeployedPostgresTest {
         }
         Files.setPosixFilePermissions(host.folder(), PosixFilePermissions.fromString("rwxr-xr-x"));
         Path data = Files.createDirectory(host.folder().resolve("database"));
-        output(new ProcessBuilder("chown", USER, data.toString()));
-        output(new ProcessBuilder(
+        output(Child.of("chown", USER, data.toString()));
+        output(Child.of(
                         "setpriv",
                         "--reuid=" + USER,
                         programs + "/initdb",
@@ -97,23 +97,20 @@ final class DeployedPostgresTest {
                         "--no-locale",
                         "--auth=trust",
                         data.toString())
-                .directory(data.toFile()));
+                .in(data));
         Files.writeString(data.resolve("postgresql.conf"), "unix_socket_directories = ''\n", StandardOpenOption.APPEND);
         return data;
     }
 
-    private ProcessBuilder sql(String statement) {
-        return new ProcessBuilder(
+    private Child.Builder sql(String statement) {
+        return Child.of(
                 programs + "/psql",
                 "-XAtc",
                 statement,
                 "postgresql://%s@%s:%d/postgres".formatted(USER, ADDRESS, port));
     }
 
-    private static String output(ProcessBuilder command) throws IOException, InterruptedException {
-        Process process = command.redirectErrorStream(true).start();
-        String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(text).isZero();
-        return text.strip();
+    private static String output(Child.Builder command) {
+        return command.runOrFail().strip();
     }
 }

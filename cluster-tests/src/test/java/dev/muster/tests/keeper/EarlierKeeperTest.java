@@ -8,8 +8,8 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
 import dev.muster.keeper.incident.Incident;
 import dev.muster.reserved.IncidentType;
+import dev.muster.support.Child;
 import dev.muster.testing.ClusterTest;
-import dev.muster.testing.JavaChild;
 import dev.muster.testing.KeeperHost;
 import dev.muster.testing.Release;
 import dev.muster.testing.TestCluster;
@@ -70,7 +70,7 @@ final class EarlierKeeperTest {
     @Test
     void idleUnitIsAdoptedAndHandedBack(TestCluster cluster) {
         MusterClient client = cluster.client();
-        JavaChild keeper = keeper(earlier, cluster, "100ms");
+        Child keeper = keeper(earlier, cluster, "100ms");
         ServiceInstance listed = awaitOneListedProcess(client, 0);
 
         for (Release next : List.of(Release.current(), earlier)) {
@@ -95,7 +95,7 @@ final class EarlierKeeperTest {
 
     @Test
     void grownHeapStaysAtTheNextStart(TestCluster cluster) throws IOException {
-        JavaChild keeper = keeper(earlier, cluster, "100ms");
+        Child keeper = keeper(earlier, cluster, "100ms");
         long lease = awaitOneListedProcess(cluster.client(), 0).listing().lease();
         unit.provoke("/oom");
         unit.awaitOutcome(TIMEOUT);
@@ -116,7 +116,7 @@ final class EarlierKeeperTest {
 
     @Test
     void replacementIsAdoptedBeforeTheSwitch(TestCluster cluster) throws IOException {
-        JavaChild keeper = keeper(earlier, cluster, "100ms");
+        Child keeper = keeper(earlier, cluster, "100ms");
         long lease = awaitOneListedProcess(cluster.client(), 0).listing().lease();
         Path hold = Files.createFile(MemoryErrorService.hold(unit));
         unit.provoke("/oom");
@@ -132,7 +132,7 @@ final class EarlierKeeperTest {
 
     @Test
     void replacementIsAdoptedAfterTheSwitch(TestCluster cluster) throws IOException {
-        JavaChild keeper = keeper(earlier, cluster, "5m");
+        Child keeper = keeper(earlier, cluster, "5m");
         long lease = awaitOneListedProcess(cluster.client(), 0).listing().lease();
         long old = unit.pid();
         unit.provoke("/oom");
@@ -150,7 +150,7 @@ final class EarlierKeeperTest {
         assertThat(unit.memoryIncidents()).hasSize(2);
     }
 
-    private JavaChild keeper(Release release, TestCluster cluster, String drain) {
+    private Child keeper(Release release, TestCluster cluster, String drain) {
         host.manifest(unit.name(), """
                 argv: [%s, '${port.http}']
                 register: {service: %s, endpoints: {http: {host: 127.0.0.1, port: auto}}}

@@ -12,9 +12,10 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.RegistryEvent;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceView;
+import dev.muster.support.Child;
 import dev.muster.testing.ClusterTest;
-import dev.muster.testing.JavaChild;
 import dev.muster.testing.KeeperHost;
+import dev.muster.testing.Release;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import java.io.IOException;
@@ -92,7 +93,7 @@ final class KeeperTest {
     @Test
     @Tag("integration")
     void nextKeeperAdoptsTheUnitOfAKilledKeeperWithoutAGap(TestCluster cluster) {
-        JavaChild keeper = keeper(cluster);
+        Child keeper = keeper(cluster);
         MusterClient client = cluster.client();
         ServiceInstance before = awaitListed(client);
         long pid = pid();
@@ -123,7 +124,7 @@ final class KeeperTest {
     @Test
     @Tag("integration")
     void serviceKilledDuringAnOutageIsRestartedAndReportedOnce(TestCluster cluster) throws IOException {
-        JavaChild keeper = keeper(cluster);
+        Child keeper = keeper(cluster);
         awaitListed(cluster.client());
         cluster.nodes().forEach(TestNode::kill);
         long first = pid();
@@ -214,7 +215,7 @@ final class KeeperTest {
                         .events()
                         .list(EventQuery.all().types(EventType.CLIENT).service(service))
                         .anyMatch(event -> event.kind().equals("gave_up")));
-        JavaChild explain = JavaChild.start(
+        Child explain = Release.startCurrent(
                 cluster.folder(),
                 "explain",
                 Main.class.getName(),
@@ -255,7 +256,7 @@ final class KeeperTest {
                 .toList();
     }
 
-    private JavaChild keeper(TestCluster cluster) {
+    private Child keeper(TestCluster cluster) {
         return host.keeper(cluster, "--lease=20s");
     }
 

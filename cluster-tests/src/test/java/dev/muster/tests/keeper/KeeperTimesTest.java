@@ -11,8 +11,8 @@ import dev.muster.client.InstanceKey;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceView;
+import dev.muster.support.Child;
 import dev.muster.testing.ClusterTest;
-import dev.muster.testing.JavaChild;
 import dev.muster.testing.KeeperHost;
 import dev.muster.testing.QuietMachine;
 import dev.muster.testing.TestCluster;
@@ -64,7 +64,7 @@ final class KeeperTimesTest {
         List<String> units =
                 IntStream.range(0, TRIALS).mapToObj(index -> "unit-" + index).toList();
         units.forEach(unit -> host.manifest(unit, "argv: [/bin/sleep, 1000]\n"));
-        JavaChild keeper = host.keeper(cluster);
+        Child keeper = host.keeper(cluster);
         units.forEach(unit -> awaitReady(unit, 0));
         Measurements ofChildren = new Measurements("time to detect the end of a child process");
         units.forEach(unit -> ofChildren.add(measureDetection(unit)));
@@ -151,7 +151,7 @@ final class KeeperTimesTest {
             InstanceKey before = awaitListed(view).key();
             long pid = awaitReady("kept", 0);
             long start = System.nanoTime();
-            signal("STOP", pid);
+            Child.signal("STOP", pid);
             await("the service is hidden")
                     .atMost(TIMEOUT)
                     .pollInterval(SHORT_POLL)
@@ -229,9 +229,5 @@ final class KeeperTimesTest {
 
     private static void kill(long pid) {
         ProcessHandle.of(pid).orElseThrow().destroyForcibly();
-    }
-
-    private static void signal(String name, long pid) throws Exception {
-        new ProcessBuilder("/bin/kill", "-s", name, Long.toString(pid)).start().waitFor();
     }
 }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.client.MusterClient;
+import dev.muster.support.Child;
 import dev.muster.support.FreePorts;
 import dev.muster.testing.ClusterTest;
-import dev.muster.testing.JavaChild;
 import dev.muster.testing.KeeperHost;
 import dev.muster.testing.TestCluster;
 import java.io.IOException;
@@ -74,7 +74,7 @@ final class ListedProcessTest {
         MusterClient client = cluster.client();
         Listed first = new Listed("v1", FreePorts.next(), 100);
         Listed second = new Listed("v2", FreePorts.next(), 50);
-        JavaChild keeper = keeper(cluster, first);
+        Child keeper = keeper(cluster, first);
         long old = unit.awaitReady();
         await().untilAsserted(() -> assertThat(listed(client)).containsExactly(first));
 
@@ -95,7 +95,7 @@ final class ListedProcessTest {
 
     private record Listed(String version, int port, int weight) {}
 
-    private JavaChild keeper(TestCluster cluster, Listed wanted) {
+    private Child keeper(TestCluster cluster, Listed wanted) {
         host.manifest(unit.name(), """
                 argv: [%s, '${port.http}']
                 register: {service: %s, version: %s, weight: %d, endpoints: {http: {host: 127.0.0.1, port: %d}}}

@@ -10,8 +10,8 @@ import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
 import dev.muster.client.RegistryEvent;
 import dev.muster.client.ServiceInstance;
+import dev.muster.support.Child;
 import dev.muster.testing.ClusterTest;
-import dev.muster.testing.JavaChild;
 import dev.muster.testing.KeeperHost;
 import dev.muster.testing.TestCluster;
 import java.time.Duration;
@@ -47,7 +47,7 @@ final class LostKeeperTest {
 
     @Test
     void killedKeeperIsReportedAsLostAndItsSuccessorAsBack(TestCluster cluster) {
-        JavaChild keeper = keeper(cluster);
+        Child keeper = keeper(cluster);
         MusterClient client = cluster.client();
         awaitCount(client, LookupQuery.of("kept"), 1);
         awaitCount(client, KEEPERS, 1);
@@ -70,7 +70,7 @@ final class LostKeeperTest {
         awaitCount(client, LookupQuery.of("kept"), 1);
     }
 
-    private JavaChild keeper(TestCluster cluster) {
+    private Child keeper(TestCluster cluster) {
         return host.keeper(cluster, "--lease=2s", "--host=host-1");
     }
 

@@ -12,8 +12,8 @@ import dev.muster.client.InstanceStatus;
 import dev.muster.client.InstanceUpdate;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
+import dev.muster.support.Child;
 import dev.muster.testing.ClusterTest;
-import dev.muster.testing.JavaChild;
 import dev.muster.testing.KeeperHost;
 import dev.muster.testing.Programs;
 import dev.muster.testing.TestCluster;
@@ -95,7 +95,7 @@ final class NginxTest {
                     """.formatted(
                             startService("own-" + i).endpoint("http").port()));
         }
-        JavaChild keeper = host.keeper(cluster, "--host=returning", "--lease=3s");
+        Child keeper = host.keeper(cluster, "--host=returning", "--lease=3s");
         MusterClient client = cluster.client();
         for (int i = 0; i < units; i++) {
             awaitAnswer(proxy, "own-" + i);

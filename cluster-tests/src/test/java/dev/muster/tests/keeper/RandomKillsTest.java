@@ -11,11 +11,11 @@ import dev.muster.client.EventQuery;
 import dev.muster.client.EventType;
 import dev.muster.client.MusterClient;
 import dev.muster.keeper.disk.ChecksummedFile;
+import dev.muster.support.Child;
 import dev.muster.support.Scale;
 import dev.muster.support.Seeds;
 import dev.muster.support.Verdict;
 import dev.muster.testing.ClusterTest;
-import dev.muster.testing.JavaChild;
 import dev.muster.testing.KeeperHost;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
@@ -65,7 +65,7 @@ final class RandomKillsTest {
                 restart: {backoff: 50ms, most: 50ms, budget: 1000}
                 """));
         SplittableRandom random = new SplittableRandom(Seeds.of(ClusterTest.SEED_PROPERTY));
-        JavaChild keeper = host.keeper(cluster);
+        Child keeper = host.keeper(cluster);
         int services = 0;
         int keepers = 0;
         for (int kill = 0; kill < KILLS; kill++) {

@@ -10,8 +10,8 @@ import dev.muster.client.InstanceStatus;
 import dev.muster.client.InstanceUpdate;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
+import dev.muster.support.Child;
 import dev.muster.testing.ClusterTest;
-import dev.muster.testing.JavaChild;
 import dev.muster.testing.KeeperHost;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
@@ -97,7 +97,7 @@ final class RoutesTest {
 
     @Test
     void routesAndTheirAgeSurviveAnOutageOfTheRegistryAndOfTheKeeper(TestCluster cluster) {
-        JavaChild first = keeper(cluster);
+        Child first = keeper(cluster);
         cluster.client().register(instance("a", 1001));
         awaitLoaded(":1001");
         cluster.nodes().forEach(TestNode::kill);
@@ -120,7 +120,7 @@ final class RoutesTest {
         return ServiceInstance.of(service, id).endpoint("http", "127.0.0.1", port);
     }
 
-    private JavaChild keeper(TestCluster cluster) {
+    private Child keeper(TestCluster cluster) {
         return host.keeper(cluster, "--host=edge");
     }
 

@@ -9,7 +9,7 @@ import dev.muster.client.InstanceStatus;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
-import dev.muster.testing.JavaChild;
+import dev.muster.support.Child;
 import dev.muster.testing.KeeperHost;
 import dev.muster.testing.Programs;
 import dev.muster.testing.TestCluster;
@@ -80,8 +80,8 @@ final class SmallService {
     }
 
     /** Starts a keeper, and waits until the service has an instance. */
-    JavaChild keep(TestCluster cluster, String... flags) {
-        JavaChild keeper = host.keeper(
+    Child keep(TestCluster cluster, String... flags) {
+        Child keeper = host.keeper(
                 cluster,
                 Stream.concat(Stream.of("--host=" + name, ports), Stream.of(flags))
                         .toArray(String[]::new));

@@ -10,8 +10,8 @@ import dev.muster.client.Listing;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
+import dev.muster.support.Child;
 import dev.muster.testing.ClusterTest;
-import dev.muster.testing.JavaChild;
 import dev.muster.testing.KeeperHost;
 import dev.muster.testing.TestCluster;
 import java.io.IOException;
@@ -67,7 +67,7 @@ final class UnitWithoutProcessTest {
         MusterClient client = cluster.client();
         Path healthy = host.folder().resolve("healthy");
         manifest(5432, "exec: [/usr/bin/test, -e, '" + healthy + "']", "1h");
-        JavaChild first = host.keeper(cluster, "--host=db-2", "--lease=2m");
+        Child first = host.keeper(cluster, "--host=db-2", "--lease=2m");
         awaitStatus(client, InstanceStatus.STARTING);
         Files.createFile(healthy);
         Listing before = awaitStatus(client, InstanceStatus.UP).listing();

@@ -4,6 +4,8 @@ package dev.muster.tests.languages;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.support.Child;
+import dev.muster.support.Jvm;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import java.nio.file.Path;
@@ -28,15 +30,14 @@ final class Drivers {
 
     private final Map<String, Driver> drivers;
 
-    private record Driver(Program program, AtomicInteger commands) {
+    private record Driver(Child program, AtomicInteger commands) {
         String answer() {
             return await("an answer, see " + program.log())
                     .pollInSameThread()
                     .pollDelay(Duration.ZERO)
                     .pollInterval(Duration.ofMillis(20))
-                    .failFast(() -> assertThat(program.process().isAlive())
-                            .as(program::output)
-                            .isTrue())
+                    .failFast(() ->
+                            assertThat(program.isAlive()).as(program::output).isTrue())
                     .until(
                             () -> ANSWER.matcher(program.output())
                                     .results()
@@ -63,7 +64,7 @@ final class Drivers {
         variables.put("CLASSPATH", System.getProperty("java.class.path"));
         Map<String, Driver> drivers = new TreeMap<>();
         for (String language : languages) {
-            Program program = cluster.closedWithCluster(Program.start(cluster.folder(), variables, command(language)));
+            Child program = cluster.closedWithCluster(Program.start(cluster.folder(), variables, command(language)));
             drivers.put(language, new Driver(program, new AtomicInteger()));
         }
         return new Drivers(drivers);
@@ -74,7 +75,7 @@ final class Drivers {
             case "python" -> new String[] {Program.python(), SOURCES + "/driver.py"};
             case "nodejs" -> new String[] {Program.node(), SOURCES + "/driver.mjs"};
             default ->
-                new String[] {Program.JAVA, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", JavaDriver.class.getName()};
+                new String[] {Jvm.JAVA, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", JavaDriver.class.getName()};
         };
     }
 

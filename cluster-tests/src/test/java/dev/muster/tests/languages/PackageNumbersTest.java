@@ -5,6 +5,7 @@ import static dev.muster.tests.languages.Drivers.OVER_HTTP;
 import static dev.muster.tests.languages.HttpKeyspaces.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.support.Child;
 import dev.muster.testing.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -77,7 +78,7 @@ final class PackageNumbersTest {
                     Map.of("PYTHONPATH", python + "/src", "MUSTER_HTTP_ENDPOINTS", Drivers.httpEndpoints(cluster));
             String[] command = {Program.python(), "-m", "unittest", "discover", python + "/tests", "-k", "without_hooks"
             };
-            Program tests = cluster.closedWithCluster(Program.start(cluster.folder(), variables, command));
+            Child tests = cluster.closedWithCluster(Program.start(cluster.folder(), variables, command));
             tests.awaitSuccess();
             assertThat(tests.output()).contains("Ran 1 test");
         }

@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
+import dev.muster.support.Child;
+import dev.muster.support.Jvm;
 import dev.muster.support.Seeds;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.Programs;
@@ -79,7 +81,7 @@ final class PackagesTest {
         startJavaExample("prices.Prices", cluster.node(1).endpoint());
         startJavaExample("orders.Orders", "--muster.discovery.hostname=127.0.0.1");
 
-        List<Program> examples = List.of(
+        List<Child> examples = List.of(
                 start("from-wheel/bin/python", "stock.py", "0"),
                 start("from-git/bin/python", "stock.py", "0"),
                 start(Program.node(), "reviews.mjs", String.valueOf(cluster.sparePort())));
@@ -115,7 +117,7 @@ final class PackagesTest {
 
         Files.copy(release.resolve("integrations/python/examples/stock.py"), folder.resolve("stock.py"));
         Files.copy(release.resolve("integrations/nodejs/examples/reviews.mjs"), folder.resolve("reviews.mjs"));
-        List<Program> examples = List.of(
+        List<Child> examples = List.of(
                 start(Program.python(), "stock.py", "0"),
                 start(Program.node(), "reviews.mjs", String.valueOf(cluster.sparePort())));
         MusterClient client = cluster.client();
@@ -126,9 +128,9 @@ final class PackagesTest {
         stop(examples);
     }
 
-    private void stop(List<Program> examples) {
+    private void stop(List<Child> examples) {
         examples.forEach(example -> example.signal("TERM"));
-        examples.forEach(Program::awaitSuccess);
+        examples.forEach(Child::awaitSuccess);
         assertThat(List.of("stock", "reviews"))
                 .noneMatch(service -> cluster.client().lookup(service).known());
     }
@@ -142,7 +144,7 @@ final class PackagesTest {
                 .split(" ", -1)[1];
         String git = Programs.find("git").toString();
         String project = Program.PROJECT.toString();
-        if (start(git, "-C", project, "cat-file", "-e", commit).awaitExit() != 0) {
+        if (start(git, "-C", project, "cat-file", "-e", commit).awaitExit().code() != 0) {
             throw Programs.skipped("the git history does not have the release " + version);
         }
         Path sources = Files.createDirectory(folder.resolve(version));
@@ -170,13 +172,16 @@ final class PackagesTest {
         Files.writeString(
                 folder.resolve(file),
                 block.group(1).replaceAll("127\\.0\\.0\\.1:7442[\\d.:,]*", Drivers.httpEndpoints(cluster)));
-        Program program = start(interpreter, file);
+        Child program = start(interpreter, file);
         program.awaitSuccess();
         assertThat(program.output()).matches("call http://10.0.0.5:8080\ninvoice \\d+ with token \\d+\n");
     }
 
     private void installPython(String version) throws IOException {
-        if (start(Program.python(), "-c", "import setuptools, wheel, pip").awaitExit() != 0) {
+        if (start(Program.python(), "-c", "import setuptools, wheel, pip")
+                        .awaitExit()
+                        .code()
+                != 0) {
             throw Programs.skipped("Python lacks pip, setuptools or wheel; name another one in TEST_PYTHON");
         }
         Path repository = repository();
@@ -236,7 +241,7 @@ final class PackagesTest {
         String classPath =
                 built.resolve("classes") + File.pathSeparator + Files.readString(built.resolve("run.classpath"));
         start(
-                Program.JAVA,
+                Jvm.JAVA,
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-cp",
@@ -245,7 +250,7 @@ final class PackagesTest {
                 argument);
     }
 
-    private Program start(String... command) {
+    private Child start(String... command) {
         Map<String, String> environment = Map.of(
                 "MUSTER_ENDPOINTS",
                 cluster.node(1).endpoint(),

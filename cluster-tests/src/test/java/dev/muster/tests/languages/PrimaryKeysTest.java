@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.client.KeyspaceSpec;
+import dev.muster.support.Child;
 import dev.muster.support.FreePorts;
+import dev.muster.support.Jvm;
 import dev.muster.support.Postgres;
-import dev.muster.testing.JavaChild;
 import dev.muster.testing.ProcessLock;
 import dev.muster.testing.Programs;
+import dev.muster.testing.Release;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import java.io.IOException;
@@ -45,7 +47,7 @@ final class PrimaryKeysTest {
     private static final String CLUSTER = "registry";
     private static final int SOURCES = 4;
 
-    private final List<Program> programs = new ArrayList<>();
+    private final List<Child> programs = new ArrayList<>();
     private final List<CompletableFuture<Void>> callers = new ArrayList<>();
     /** The servers discard lower numbers. */
     private volatile long lowest;
@@ -72,14 +74,14 @@ final class PrimaryKeysTest {
                     .keyspaces()
                     .create(KeyspaceSpec.of("invoice").width(53).rate(100_000));
             database.sql("create table invoice (id bigint primary key, source text, at timestamptz default now())");
-            JavaChild follow = muster(
+            Child follow = muster(
                     first,
                     "backup",
                     "follow",
                     first.folder() + "/followed",
                     "--endpoints",
                     String.join(",", first.endpoints()));
-            Program spring = startSpring(first, standby, database);
+            Child spring = startSpring(first, standby, database);
             startServers(
                     first,
                     standby,
@@ -121,12 +123,12 @@ final class PrimaryKeysTest {
         }
     }
 
-    private Program startSpring(TestCluster first, TestCluster standby, Postgres database) throws IOException {
+    private Child startSpring(TestCluster first, TestCluster standby, Postgres database) throws IOException {
         String jars = Files.readString(APPLICATION.resolve("run.classpath")).strip();
         return start(
                 first,
                 Map.of("CLASSPATH", APPLICATION + "/classes:" + jars),
-                Program.JAVA,
+                Jvm.JAVA,
                 "-Xmx256m",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
@@ -138,12 +140,12 @@ final class PrimaryKeysTest {
                         + standby.node(1).endpoint());
     }
 
-    private void startServers(TestCluster first, TestCluster standby, Program psql) {
+    private void startServers(TestCluster first, TestCluster standby, Child psql) {
         Map<String, String> variables =
                 Map.of("MUSTER_HTTP_ENDPOINTS", Drivers.httpEndpoints(first) + "," + Drivers.httpEndpoints(standby));
         int pythonPort = FreePorts.next();
         int nodePort = FreePorts.next();
-        Program gunicorn = start(
+        Child gunicorn = start(
                 first,
                 variables,
                 Program.runtime("gunicorn"),
@@ -152,7 +154,7 @@ final class PrimaryKeysTest {
                 "--bind=127.0.0.1:" + pythonPort,
                 "--pythonpath=" + Program.PROJECT + "/integrations/python/src," + SERVERS,
                 "invoices:wsgi");
-        Program node = start(first, variables, Program.node(), SERVERS + "/invoices.mjs", String.valueOf(nodePort));
+        Child node = start(first, variables, Program.node(), SERVERS + "/invoices.mjs", String.valueOf(nodePort));
         until(
                 "the servers listen",
                 () -> gunicorn.output().contains("Listening") && node.output().contains("Listening"));
@@ -163,8 +165,8 @@ final class PrimaryKeysTest {
         }
     }
 
-    private void insertAnswers(int port, Program psql) {
-        while (psql.process().isAlive()) {
+    private void insertAnswers(int port, Child psql) {
+        while (psql.isAlive()) {
             try (InputStream row = URI.create("http://127.0.0.1:" + port + "/" + lowest)
                     .toURL()
                     .openStream()) {
@@ -175,7 +177,7 @@ final class PrimaryKeysTest {
         }
     }
 
-    private static void insert(Program psql, String row) {
+    private static void insert(Child psql, String row) {
         psql.send("insert into invoice values (" + row + ");");
     }
 
@@ -202,18 +204,18 @@ final class PrimaryKeysTest {
     }
 
     private boolean nothingHasFailed() {
-        for (Program program : programs) {
+        for (Child program : programs) {
             assertThat(program.output()).doesNotContain("insert failed", "Traceback");
-            assertThat(program.process().isAlive()).as(program::output).isTrue();
+            assertThat(program.isAlive()).as(program::output).isTrue();
         }
         callers.forEach(caller -> assertThat(caller).isNotDone());
         return true;
     }
 
-    private static Path promote(TestCluster first, JavaChild follow) {
+    private static Path promote(TestCluster first, Child follow) {
         follow.stop();
         Path backup = first.folder().resolve("promoted.backup");
-        JavaChild promote = muster(
+        Child promote = muster(
                 first,
                 "standby",
                 "promote",
@@ -226,14 +228,14 @@ final class PrimaryKeysTest {
         return backup;
     }
 
-    private Program start(TestCluster cluster, Map<String, String> variables, String... command) {
-        Program program = cluster.closedWithCluster(Program.start(cluster.folder(), variables, command));
+    private Child start(TestCluster cluster, Map<String, String> variables, String... command) {
+        Child program = cluster.closedWithCluster(Program.start(cluster.folder(), variables, command));
         programs.add(program);
         return program;
     }
 
-    private static JavaChild muster(TestCluster cluster, String... arguments) {
-        JavaChild child = JavaChild.start(cluster.folder(), arguments[0], "dev.muster.cli.Main", List.of(arguments));
+    private static Child muster(TestCluster cluster, String... arguments) {
+        Child child = Release.startCurrent(cluster.folder(), arguments[0], "dev.muster.cli.Main", List.of(arguments));
         cluster.closedWithCluster(() -> {
             if (child.isAlive()) {
                 child.kill();

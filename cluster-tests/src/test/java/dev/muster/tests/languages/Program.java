@@ -1,24 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.tests.languages;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
+import dev.muster.support.Child;
 import dev.muster.testing.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 
-/** A process of a test, with its output in a file. It inherits no settings for Muster, Python or Node.js. */
-public record Program(Process process, Path log) implements AutoCloseable {
+/** Finds and starts programs, which inherit no settings for Muster, Python or Node.js. Stateless. */
+public final class Program {
     public static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
-    public static final String JAVA =
-            Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
+    private Program() {}
 
     /** The gate names the oldest version that the package supports. */
     public static String python() {
@@ -44,64 +39,23 @@ public record Program(Process process, Path log) implements AutoCloseable {
         return named.isEmpty() ? Programs.find(name).toString() : named;
     }
 
-    static Program start(Path folder, Map<String, String> variables, String... command) {
+    static Child start(Path folder, Map<String, String> variables, String... command) {
         try {
             Path log = Files.createTempFile(folder, Path.of(command[0]).getFileName() + "-", ".log");
-            ProcessBuilder builder = new ProcessBuilder(command)
-                    .directory(folder.toFile())
-                    .redirectErrorStream(true)
-                    .redirectOutput(log.toFile());
-            builder.environment()
-                    .keySet()
-                    .removeIf(name -> name.matches("(?i)(MUSTER|GIT)_.*|(PYTHON|NODE_|LD_LIBRARY_)PATH|http_proxy"));
-            builder.environment().put("PYTHONDONTWRITEBYTECODE", "1");
-            builder.environment().putAll(variables);
-            return new Program(builder.start(), log);
+            return Child.of(command)
+                    .in(folder)
+                    .without("(?i)(MUSTER|GIT)_.*|(PYTHON|NODE_|LD_LIBRARY_)PATH|http_proxy")
+                    .with(Map.of("PYTHONDONTWRITEBYTECODE", "1"))
+                    .with(variables)
+                    .start(log);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     static void run(Path folder, String... command) {
-        try (Program program = start(folder, Map.of(), command)) {
+        try (Child program = start(folder, Map.of(), command)) {
             program.awaitSuccess();
         }
-    }
-
-    void awaitSuccess() {
-        int code = awaitExit();
-        assertThat(code).as("%s", output()).isZero();
-    }
-
-    int awaitExit() {
-        await("the end, see " + log).atMost(Duration.ofMinutes(2)).until(() -> !process.isAlive());
-        return process.exitValue();
-    }
-
-    String output() {
-        try {
-            return new String(Files.readAllBytes(log), UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    void send(String line) {
-        try {
-            process.getOutputStream().write((line + "\n").getBytes(UTF_8));
-            process.getOutputStream().flush();
-        } catch (IOException e) {
-            throw new UncheckedIOException(output(), e);
-        }
-    }
-
-    void signal(String name) {
-        run(requireNonNull(log.getParent()), "sh", "-c", "kill -" + name + " " + process.pid());
-    }
-
-    @Override
-    public void close() {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly().onExit().join();
     }
 }

@@ -12,6 +12,7 @@ import dev.muster.client.MaintenanceScope;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceView;
+import dev.muster.support.Child;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.TestCluster;
 import java.io.IOException;
@@ -45,7 +46,7 @@ final class ServersTest {
     private static final Path SOURCES = Program.PROJECT.resolve("cluster-tests/src/test/resources/languages/servers");
 
     private final String service = UUID.randomUUID().toString();
-    private final List<Program> programs = new ArrayList<>();
+    private final List<Child> programs = new ArrayList<>();
     private TestCluster cluster;
     private MusterClient client;
     private ServiceView view;
@@ -63,7 +64,7 @@ final class ServersTest {
     void close() {
         calls.close();
         view.close();
-        programs.forEach(Program::close);
+        programs.forEach(Child::close);
     }
 
     @ParameterizedTest
@@ -79,7 +80,7 @@ final class ServersTest {
         CONDA + ", -k gevent --preload orders:wsgi"
     })
     void gunicornIsOneInstanceThatOutlastsAWorker(String python, String arguments) {
-        Program server = gunicorn(python, arguments);
+        Child server = gunicorn(python, arguments);
         List<ServiceInstance> registered = awaitListed(server, 1);
 
         replaceWorker(server);
@@ -92,7 +93,7 @@ final class ServersTest {
     @ParameterizedTest
     @ValueSource(strings = CONDA)
     void gunicornRegistersInAMasterThatIsPatched(String python) {
-        Program server = gunicorn(python, "-k gevent --preload --graceful-timeout 2 patched:wsgi");
+        Child server = gunicorn(python, "-k gevent --preload --graceful-timeout 2 patched:wsgi");
         awaitListed(server, 1);
 
         stop(server, "TERM");
@@ -101,7 +102,7 @@ final class ServersTest {
     @ParameterizedTest
     @ValueSource(strings = {DEBIAN, CONDA})
     void gunicornDrainsAfterItHasReadItsConfigurationAgain(String python) {
-        Program server = gunicorn(python, "orders:wsgi");
+        Child server = gunicorn(python, "orders:wsgi");
         List<ServiceInstance> registered = awaitListed(server, 1);
         Set<Long> before = workers(server);
 
@@ -116,7 +117,7 @@ final class ServersTest {
     @ParameterizedTest
     @ValueSource(strings = CONDA)
     void gunicornStopsDuringAReload(String python) {
-        Program server = gunicorn(python, "--graceful-timeout 3600 orders:wsgi");
+        Child server = gunicorn(python, "--graceful-timeout 3600 orders:wsgi");
         awaitListed(server, 1);
         until(() -> calls.pids().size() == 2);
 
@@ -133,7 +134,7 @@ final class ServersTest {
         CONDA + ", orders:asgi, 1, TERM"
     })
     void uvicornDrainsBeforeItsPortCloses(String python, String arguments, int instances, String signal) {
-        Program server = uvicorn(python, arguments);
+        Child server = uvicorn(python, arguments);
         awaitListed(server, instances);
 
         stop(server, signal);
@@ -145,7 +146,7 @@ final class ServersTest {
     @ParameterizedTest
     @ValueSource(strings = CONDA)
     void uvicornReplacesAWorker(String python) {
-        Program server = uvicorn(python, "orders:asgi --workers 2");
+        Child server = uvicorn(python, "orders:asgi --workers 2");
         awaitListed(server, 2);
 
         replaceWorker(server);
@@ -157,12 +158,12 @@ final class ServersTest {
     @ParameterizedTest
     @ValueSource(strings = {DEBIAN, CONDA})
     void uvicornWithTheSameIdReplacesAnother(String python) {
-        Program old = uvicorn(python, "orders:asgi");
+        Child old = uvicorn(python, "orders:asgi");
         awaitListed(old, 1);
 
-        Program next = uvicorn(python, "orders:asgi");
+        Child next = uvicorn(python, "orders:asgi");
         old.awaitExit();
-        until(() -> calls.pids().contains(next.process().pid()));
+        until(() -> calls.pids().contains(next.pid()));
 
         assertThat(old.output()).contains("a newer process", "lifespan ended");
         stop(next, "TERM");
@@ -171,16 +172,16 @@ final class ServersTest {
     @ParameterizedTest
     @ValueSource(strings = CONDA)
     void uvicornDoesNotStartWithAWrongArgument(String python) {
-        Program server = uvicorn(python, "orders:wrong_asgi");
+        Child server = uvicorn(python, "orders:wrong_asgi");
 
-        assertThat(server.awaitExit()).isNotZero();
+        assertThat(server.awaitExit().code()).isNotZero();
         assertThat(server.output()).contains("weight: 0");
     }
 
     @ParameterizedTest
     @CsvSource({"node, cluster, 1", "node, managed, 2", "node-newest, cluster, 1", "node-newest, managed, 2"})
     void workersOfNodejsDoNotFenceEachOther(String node, String mode, int instances) {
-        Program server = start(port(), node, SOURCES + "/orders.mjs " + mode);
+        Child server = start(port(), node, SOURCES + "/orders.mjs " + mode);
         awaitListed(server, instances);
         until(() -> calls.pids().size() == 2);
 
@@ -194,12 +195,12 @@ final class ServersTest {
     @ParameterizedTest
     @ValueSource(strings = "node")
     void serverOfNodejsWithTheSameIdReplacesAnother(String node) {
-        Program old = start(port(), node, SOURCES + "/orders.mjs alone");
+        Child old = start(port(), node, SOURCES + "/orders.mjs alone");
         awaitListed(old, 1);
 
-        Program next = start(port(), node, SOURCES + "/orders.mjs alone");
+        Child next = start(port(), node, SOURCES + "/orders.mjs alone");
 
-        assertThat(old.awaitExit()).isNotZero();
+        assertThat(old.awaitExit().code()).isNotZero();
         assertThat(old.output()).contains("FENCED");
         stop(next, "TERM");
     }
@@ -207,7 +208,7 @@ final class ServersTest {
     @ParameterizedTest
     @CsvSource({DEBIAN + ", -k sync", CONDA + ", -k gthread", CONDA + ", -k gevent"})
     void workersOfGunicornOutlastTheDrainIfAllGetTheSignal(String python, String arguments) {
-        Program server = gunicorn(python, arguments + " orders:wsgi");
+        Child server = gunicorn(python, arguments + " orders:wsgi");
         awaitListed(server, 1);
         until(() -> calls.pids().size() == 2);
 
@@ -222,7 +223,7 @@ final class ServersTest {
     @ValueSource(strings = {"node", "node-newest"})
     void workersOfNodejsWaitForThePrimaryButNotForASilentConnection(String node) throws IOException {
         int port = port();
-        Program server = start(port, node, SOURCES + "/orders.mjs cluster");
+        Child server = start(port, node, SOURCES + "/orders.mjs cluster");
         awaitListed(server, 1);
         until(() -> calls.pids().size() == 2);
 
@@ -239,7 +240,7 @@ final class ServersTest {
     @ParameterizedTest
     @ValueSource(strings = "node")
     void clusterOfNodejsIsListedOnlyWhileAWorkerListens(String node) throws IOException {
-        Program server = start(port(), node, SOURCES + "/orders.mjs cluster");
+        Child server = start(port(), node, SOURCES + "/orders.mjs cluster");
         awaitListed(server, 1);
 
         Path broken = Files.createFile(cluster.folder().resolve(service));
@@ -254,7 +255,7 @@ final class ServersTest {
     @ParameterizedTest
     @ValueSource(strings = "node")
     void drainOfAnOperatorOutlastsACrashOfAllWorkers(String node) throws IOException {
-        Program server = start(port(), node, SOURCES + "/orders.mjs cluster");
+        Child server = start(port(), node, SOURCES + "/orders.mjs cluster");
         ServiceInstance listed = awaitListed(server, 1).get(0);
         client.writeDirect(Change.update(listed.key(), InstanceUpdate.none().status(InstanceStatus.DRAINING)));
 
@@ -270,7 +271,7 @@ final class ServersTest {
     @ParameterizedTest
     @ValueSource(strings = "node")
     void workerOfNodejsWarnsIfNobodyRegisters(String node) {
-        Program server = start(port(), node, SOURCES + "/orders.mjs forgotten");
+        Child server = start(port(), node, SOURCES + "/orders.mjs forgotten");
 
         until(() -> server.output().contains("its primary has not called serve"));
     }
@@ -279,7 +280,7 @@ final class ServersTest {
     @ParameterizedTest
     @ValueSource(strings = {DEBIAN, CONDA})
     void testsForGeventPass(String python) {
-        Program tests = start(0, python, "-m unittest discover -k Gevent " + PYTHON + "/tests");
+        Child tests = start(0, python, "-m unittest discover -k Gevent " + PYTHON + "/tests");
         tests.awaitSuccess();
         assertThat(tests.output()).contains("\nOK\n");
     }
@@ -287,7 +288,7 @@ final class ServersTest {
     @ParameterizedTest
     @ValueSource(strings = {"node", DEBIAN})
     void maintenanceOfAServerCoversItsWorkers(String runtime) {
-        Program server = runtime.equals(DEBIAN)
+        Child server = runtime.equals(DEBIAN)
                 ? uvicorn(runtime, "orders:asgi --workers 2")
                 : start(port(), runtime, SOURCES + "/orders.mjs managed");
         String id = awaitListed(server, 2).get(0).id().replaceFirst("-\\d+$", "");
@@ -300,11 +301,11 @@ final class ServersTest {
         assertThat(client.lookup(service).instances()).hasSize(2);
     }
 
-    private Program gunicorn(String python, String arguments) {
+    private Child gunicorn(String python, String arguments) {
         return start(port(), python, "-m gunicorn -c " + SOURCES + "/gunicorn.conf.py " + arguments);
     }
 
-    private Program uvicorn(String python, String arguments) {
+    private Child uvicorn(String python, String arguments) {
         int port = port();
         return start(port, python, "-m uvicorn --no-access-log --port " + port + " " + arguments);
     }
@@ -314,7 +315,7 @@ final class ServersTest {
         return cluster.sparePort() + programs.size();
     }
 
-    private Program start(int port, String runtime, String arguments) {
+    private Child start(int port, String runtime, String arguments) {
         Map<String, String> variables = Map.of(
                 "MUSTER_HTTP_ENDPOINTS",
                 Drivers.httpEndpoints(cluster),
@@ -328,19 +329,19 @@ final class ServersTest {
                 "127.0.0.1:" + port);
         List<String> command = new ArrayList<>(List.of(arguments.split(" ", -1)));
         command.add(0, Program.runtime(runtime));
-        Program program = Program.start(cluster.folder(), variables, command.toArray(String[]::new));
+        Child program = Program.start(cluster.folder(), variables, command.toArray(String[]::new));
         programs.add(program);
         return program;
     }
 
-    private List<ServiceInstance> awaitListed(Program server, int instances) {
+    private List<ServiceInstance> awaitListed(Child server, int instances) {
         until(() -> !view.instances().isEmpty());
         assertThat(server.output()).contains("application loaded");
         until(() -> view.instances().size() == instances && !calls.pids().isEmpty());
         return client.lookup(service).instances();
     }
 
-    private void replaceWorker(Program server) {
+    private void replaceWorker(Child server) {
         until(() -> workers(server).size() >= 2);
         Set<Long> before = workers(server);
         long worker = calls.pids().iterator().next();
@@ -351,11 +352,11 @@ final class ServersTest {
         until(() -> !before.containsAll(calls.pids()));
     }
 
-    private void stop(Program server, String signal) {
+    private void stop(Child server, String signal) {
         server.signal(signal);
         until(() -> view.snapshot().all().stream().anyMatch(each -> each.status() == InstanceStatus.DRAINING));
         // Newer versions of Uvicorn end by the signal that has stopped them.
-        assertThat(server.awaitExit()).as(server::output).isIn(0, 143);
+        assertThat(server.awaitExit().code()).as(server::output).isIn(0, 143);
 
         assertThat(client.lookup(service).known()).as(server::output).isFalse();
         assertThat(calls.failures()).as(server::output).isEmpty();
@@ -369,7 +370,7 @@ final class ServersTest {
                 .until(condition);
     }
 
-    private static Set<Long> workers(Program server) {
+    private static Set<Long> workers(Child server) {
         return server.process().children().map(ProcessHandle::pid).collect(Collectors.toSet());
     }
 }

@@ -11,16 +11,15 @@ import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.node.Ports;
+import dev.muster.support.Child;
+import dev.muster.support.Jvm;
 import dev.muster.testing.ClusterTest;
-import dev.muster.testing.JavaChild;
 import dev.muster.testing.Programs;
 import dev.muster.testing.TcpProxy;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import dev.muster.tls.TlsFiles;
-import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -104,8 +103,7 @@ final class CrashDetectionTest {
 
     @Test
     void pauseOfAClientHidesNobodyButItsCrashDoes() {
-        JavaChild process =
-                Holders.withDefaults(cluster, cluster.followers().get(0).endpoint(), service, "paused");
+        Child process = Holders.withDefaults(cluster, cluster.followers().get(0).endpoint(), service, "paused");
 
         process.pause();
         assertNoChangeFor(Duration.ofSeconds(5));
@@ -171,7 +169,7 @@ final class CrashDetectionTest {
         }
         TlsFiles tls = cluster.tls().orElseThrow();
         List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                Jvm.JAVA,
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 EXAMPLES.resolve("classes") + ":" + Files.readString(EXAMPLES.resolve("run.classpath")),
@@ -186,11 +184,8 @@ final class CrashDetectionTest {
                 "--muster.tls.cert=" + tls.certificate().orElseThrow(),
                 "--muster.tls.key=" + tls.key().orElseThrow()));
         command.addAll(List.of(options.split(" ", -1)));
-        File log = cluster.folder().resolve(service + ".log").toFile();
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(log)
-                .start();
+        Path log = cluster.folder().resolve(service + ".log");
+        Child process = Child.of(command).start(log);
         int before;
         try {
             await("it serves, see " + log)
@@ -198,7 +193,7 @@ final class CrashDetectionTest {
                     .until(() -> observer.lookup(service).instances().size() == 2);
             before = changes().size();
         } finally {
-            process.destroyForcibly();
+            process.kill();
         }
 
         assertThat(await().until(this::changes, all -> all.size() > before).get(before))
@@ -256,7 +251,7 @@ final class CrashDetectionTest {
 
     private String metricsOfLeader() throws IOException {
         TlsFiles tls = cluster.tls().orElseThrow();
-        Process curl = new ProcessBuilder(
+        return Child.of(
                         Programs.find("curl").toString(),
                         "--silent",
                         "--show-error",
@@ -267,8 +262,7 @@ final class CrashDetectionTest {
                         "--key",
                         tls.key().orElseThrow().toString(),
                         "https://127.0.0.1:" + (cluster.awaitLeader().port() + Ports.HTTP_OFFSET) + "/metrics")
-                .redirectErrorStream(true)
-                .start();
-        return new String(curl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+                .run()
+                .text();
     }
 }

@@ -10,8 +10,8 @@ import dev.muster.client.MusterException;
 import dev.muster.client.MusterLock;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceView;
+import dev.muster.support.Child;
 import dev.muster.testing.ClusterTest;
-import dev.muster.testing.JavaChild;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import dev.muster.testing.Timed;
@@ -36,7 +36,7 @@ final class ExpiryTimesTest {
     @Test
     void killedProcessIsListedForAtMostItsTtlAndASecond(TestCluster cluster) {
         MusterClient observer = cluster.client();
-        JavaChild process = Holders.ofRegistration(cluster, "alone", "alone", TTL);
+        Child process = Holders.ofRegistration(cluster, "alone", "alone", TTL);
 
         long killed = System.nanoTime();
         process.kill();
@@ -51,7 +51,7 @@ final class ExpiryTimesTest {
         for (TestNode home : List.of(cluster.awaitLeader(), cluster.followers().get(0))) {
             String service = "crash-at-" + home;
             observer.register(ServiceInstance.of(service, "stays").endpoint("grpc", "10.0.0.2", 8080));
-            JavaChild process = Holders.withDefaults(cluster, home.endpoint(), service, "killed");
+            Child process = Holders.withDefaults(cluster, home.endpoint(), service, "killed");
             ServiceView view = observer.view(service);
             await().until(() -> view.instances().size() == 2);
 
@@ -92,7 +92,7 @@ final class ExpiryTimesTest {
 
     @Test
     void lockOfAKilledProcessIsFreeWithinItsTtlAndASecond(TestCluster cluster) {
-        JavaChild first = Holders.ofLock(cluster, "killed", TTL);
+        Child first = Holders.ofLock(cluster, "killed", TTL);
         CompletableFuture<MusterLock> next =
                 cluster.client().lockAsync(LockRequest.of("killed").maxWait(Duration.ofMinutes(1)));
 

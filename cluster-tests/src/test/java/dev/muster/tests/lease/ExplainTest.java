@@ -14,9 +14,10 @@ import dev.muster.client.InstanceUpdate;
 import dev.muster.client.MusterClient;
 import dev.muster.client.RegistryEvent;
 import dev.muster.client.ServiceInstance;
+import dev.muster.support.Child;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.HoldRegistration;
-import dev.muster.testing.JavaChild;
+import dev.muster.testing.Release;
 import dev.muster.testing.TestCluster;
 import dev.muster.tests.RawNode;
 import dev.muster.v1.Endpoint;
@@ -46,7 +47,7 @@ final class ExplainTest {
     @Test
     @Tag("system")
     void killedProcessIsExplainedByItsLostSession(TestCluster cluster) {
-        JavaChild process = JavaChild.start(
+        Child process = Release.startCurrent(
                 cluster.folder(),
                 "killed",
                 HoldRegistration.class.getName(),

@@ -4,6 +4,7 @@ package dev.muster.tests.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.support.Child;
 import dev.muster.support.FreePorts;
 import dev.muster.testing.Programs;
 import dev.muster.testing.TestCluster;
@@ -22,7 +23,7 @@ final class Haproxy implements AutoCloseable {
     private final int port = FreePorts.next();
     private final int adminPort = FreePorts.next();
     private final Path configuration;
-    private Process process;
+    private Child process;
 
     Haproxy(TestCluster cluster) throws IOException {
         StringBuilder text = new StringBuilder("""
@@ -49,10 +50,7 @@ final class Haproxy implements AutoCloseable {
         List<String> command = new ArrayList<>(List.of(program.toString(), "-f", configuration.toString()));
         command.addAll(List.of(options));
         Path log = configuration.resolveSibling("haproxy.log");
-        process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-                .start();
+        process = Child.of(command).start(log);
         await("HAProxy listens, see " + log)
                 .ignoreExceptions()
                 .until(() -> ask("show info").contains("Pid: " + process.pid()));
@@ -60,9 +58,9 @@ final class Haproxy implements AutoCloseable {
 
     /** Returns when the former process has closed its connections. */
     void reload() throws IOException {
-        Process former = process;
+        Child former = process;
         start("-sf", Long.toString(former.pid()));
-        former.onExit().join();
+        former.awaitExit();
     }
 
     /** The ids of the connections of clients. */
@@ -87,6 +85,6 @@ final class Haproxy implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroyForcibly().onExit().join();
+        process.close();
     }
 }

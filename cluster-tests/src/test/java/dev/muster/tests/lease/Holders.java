@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.tests.lease;
 
+import dev.muster.support.Child;
 import dev.muster.testing.DefaultService;
 import dev.muster.testing.HoldLock;
 import dev.muster.testing.HoldRegistration;
-import dev.muster.testing.JavaChild;
+import dev.muster.testing.Release;
 import dev.muster.testing.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,13 +19,13 @@ final class Holders {
     private Holders() {}
 
     /** Returns a process that has registered the instance {@code a} of this service. */
-    static JavaChild ofRegistration(TestCluster cluster, String name, String service, Duration ttl) {
+    static Child ofRegistration(TestCluster cluster, String name, String service, Duration ttl) {
         List<String> arguments = List.of(endpoints(cluster), service, "a", Long.toString(ttl.toMillis()));
         return start(cluster, name, HoldRegistration.class, arguments, "STATE REGISTERED");
     }
 
     /** Returns a process with default settings that has registered this instance through this endpoint. */
-    static JavaChild withDefaults(TestCluster cluster, String endpoint, String service, String id) {
+    static Child withDefaults(TestCluster cluster, String endpoint, String service, String id) {
         List<String> arguments = new ArrayList<>(List.of(endpoint, service, id));
         cluster.tls()
                 .ifPresent(tls -> Stream.of(
@@ -36,14 +37,14 @@ final class Holders {
     }
 
     /** Returns a process that holds this lock. */
-    static JavaChild ofLock(TestCluster cluster, String lock, Duration ttl) {
+    static Child ofLock(TestCluster cluster, String lock, Duration ttl) {
         List<String> arguments = List.of(endpoints(cluster), lock, Long.toString(ttl.toMillis()));
         return start(cluster, "lock-" + lock, HoldLock.class, arguments, "HELD");
     }
 
-    private static JavaChild start(
+    private static Child start(
             TestCluster cluster, String name, Class<?> program, List<String> arguments, String readyText) {
-        JavaChild process = JavaChild.start(cluster.folder(), name, program.getName(), arguments);
+        Child process = Release.startCurrent(cluster.folder(), name, program.getName(), arguments);
         cluster.closedWithCluster(() -> {
             if (process.isAlive()) {
                 process.kill();

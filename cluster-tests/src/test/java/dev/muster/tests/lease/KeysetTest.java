@@ -13,11 +13,12 @@ import dev.muster.client.KeyspaceInfo;
 import dev.muster.client.KeyspaceSpec;
 import dev.muster.client.LedgerRange;
 import dev.muster.client.MusterClient;
+import dev.muster.support.Child;
 import dev.muster.support.Verdict;
 import dev.muster.testing.ClusterTest;
-import dev.muster.testing.JavaChild;
 import dev.muster.testing.Network;
 import dev.muster.testing.NumberTakers;
+import dev.muster.testing.Release;
 import dev.muster.testing.TakeNumbers;
 import dev.muster.testing.TcpProxy.Direction;
 import dev.muster.testing.TestCluster;
@@ -79,7 +80,7 @@ final class KeysetTest {
     void keySetsOfAKilledClientAreLostAndNeverReissued(TestCluster cluster) {
         MusterClient observer = cluster.client();
         observer.keyspaces().create(KeyspaceSpec.of("orphaned"));
-        JavaChild process = startTaker(cluster, "orphaned");
+        Child process = startTaker(cluster, "orphaned");
         assertThat(info(observer, "orphaned").held()).isPositive();
 
         process.kill();
@@ -105,7 +106,7 @@ final class KeysetTest {
     void pausedClientIssuesNoNumberOfLostKeySets(TestCluster cluster) {
         MusterClient observer = cluster.client();
         observer.keyspaces().create(KeyspaceSpec.of("frozen"));
-        JavaChild process = startTaker(cluster, "frozen");
+        Child process = startTaker(cluster, "frozen");
 
         process.pause();
         await("its key sets are lost")
@@ -265,8 +266,8 @@ final class KeysetTest {
     }
 
     /** Starts a process that takes numbers, and waits until it has some. */
-    private static JavaChild startTaker(TestCluster cluster, String keyspace) {
-        JavaChild process = JavaChild.start(
+    private static Child startTaker(TestCluster cluster, String keyspace) {
+        Child process = Release.startCurrent(
                 cluster.folder(),
                 "take-" + keyspace,
                 TakeNumbers.class.getName(),
@@ -278,7 +279,7 @@ final class KeysetTest {
         return process;
     }
 
-    private static List<Long> numbers(JavaChild process) {
+    private static List<Long> numbers(Child process) {
         return NUMBER.matcher(process.output())
                 .results()
                 .map(line -> Long.parseLong(line.group(1)))

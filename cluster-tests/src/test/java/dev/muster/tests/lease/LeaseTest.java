@@ -12,8 +12,8 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.RegistryEvent;
 import dev.muster.client.ServiceInstance;
+import dev.muster.support.Child;
 import dev.muster.testing.ClusterTest;
-import dev.muster.testing.JavaChild;
 import dev.muster.testing.TestCluster;
 import java.time.Duration;
 import java.util.List;
@@ -38,7 +38,7 @@ final class LeaseTest {
     @Tag("integration")
     void killedProcessIsListedUntilItsLeaseExpires(TestCluster cluster) {
         MusterClient observer = cluster.client();
-        JavaChild process = Holders.ofRegistration(cluster, "alone", "alone", TTL);
+        Child process = Holders.ofRegistration(cluster, "alone", "alone", TTL);
 
         process.kill();
 
@@ -53,10 +53,10 @@ final class LeaseTest {
     @Test
     void pausedProcessIsFencedByItsReplacement(TestCluster cluster) {
         MusterClient observer = cluster.client();
-        JavaChild older = Holders.ofRegistration(cluster, "older", "replaced", TTL);
+        Child older = Holders.ofRegistration(cluster, "older", "replaced", TTL);
         older.pause();
         awaitGone(observer, "replaced");
-        JavaChild replacement = Holders.ofRegistration(cluster, "replacement", "replaced", Duration.ofMinutes(1));
+        Child replacement = Holders.ofRegistration(cluster, "replacement", "replaced", Duration.ofMinutes(1));
         ServiceInstance listed = observer.lookup("replaced").instances().get(0);
 
         older.resume();

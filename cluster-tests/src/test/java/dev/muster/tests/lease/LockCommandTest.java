@@ -10,8 +10,9 @@ import dev.muster.client.LockHolder;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterLock;
 import dev.muster.server.testing.MusterTestServer;
-import dev.muster.testing.Exit;
-import dev.muster.testing.JavaChild;
+import dev.muster.support.Child;
+import dev.muster.support.Exit;
+import dev.muster.testing.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +48,7 @@ final class LockCommandTest {
 
     @Test
     void commandGetsTheTokenAndItsExitCodeIsPassedOn() {
-        JavaChild lock = lock("first", "jobs", "--", "sh", "-c", "echo token=$MUSTER_FENCING_TOKEN; exit 42");
+        Child lock = lock("first", "jobs", "--", "sh", "-c", "echo token=$MUSTER_FENCING_TOKEN; exit 42");
 
         assertThat(lock.awaitExit(SOON).code()).as(lock.output()).isEqualTo(42);
         assertThat(lock.output()).containsPattern("token=[1-9][0-9]+");
@@ -56,10 +57,10 @@ final class LockCommandTest {
 
     @Test
     void secondCommandIsNotStartedWhileTheLockIsHeld() throws IOException {
-        JavaChild holder = lock("holder", "jobs", "--", "sh", "-c", script());
+        Child holder = lock("holder", "jobs", "--", "sh", "-c", script());
         processes();
 
-        JavaChild second =
+        Child second =
                 lock("second", "jobs", "--", "touch", folder.resolve("started").toString());
 
         assertThat(second.awaitExit(SOON).code()).isEqualTo(8);
@@ -70,7 +71,7 @@ final class LockCommandTest {
 
     @Test
     void signalIsPassedOnToTheWholeGroup() throws IOException {
-        JavaChild lock = lock("signalled", "jobs", "--", "sh", "-c", script());
+        Child lock = lock("signalled", "jobs", "--", "sh", "-c", script());
         List<Long> processes = processes();
 
         Exit exit = lock.stop();
@@ -83,7 +84,7 @@ final class LockCommandTest {
 
     @Test
     void lostLockEndsTheCommandWithAllItHasStarted() throws IOException {
-        JavaChild lock = lock("losing", "jobs", "--", "sh", "-c", script());
+        Child lock = lock("losing", "jobs", "--", "sh", "-c", script());
         List<Long> processes = processes();
 
         client.writeDirect(Change.deregister(new InstanceKey("locks", "jobs", "holder")));
@@ -95,7 +96,7 @@ final class LockCommandTest {
 
     @Test
     void killedLockCommandLeavesNoProcessBehind() throws IOException {
-        JavaChild lock = lock("killed", "--ttl", "5m", "jobs", "--", "sh", "-c", script());
+        Child lock = lock("killed", "--ttl", "5m", "jobs", "--", "sh", "-c", script());
         List<Long> processes = processes();
 
         lock.kill();
@@ -107,7 +108,7 @@ final class LockCommandTest {
     @Test
     void commandOfAPausedLockCommandEndsBeforeTheNextHolderBegins() throws IOException {
         // The command is killed a sixth of the ttl before the lock is free.
-        JavaChild lock = lock("paused", "--ttl", "30s", "jobs", "--", "sh", "-c", script());
+        Child lock = lock("paused", "--ttl", "30s", "jobs", "--", "sh", "-c", script());
         List<Long> processes = processes();
 
         lock.pause();
@@ -122,9 +123,9 @@ final class LockCommandTest {
         }
     }
 
-    private JavaChild lock(String name, String... arguments) {
+    private Child lock(String name, String... arguments) {
         Stream<String> command = Stream.of("lock", "--endpoints", registry.endpoint());
-        return JavaChild.start(
+        return Release.startCurrent(
                 folder,
                 name,
                 "dev.muster.cli.Main",

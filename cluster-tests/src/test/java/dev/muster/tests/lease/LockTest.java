@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.client.LockRequest;
 import dev.muster.client.MusterLock;
+import dev.muster.support.Child;
 import dev.muster.testing.ClusterTest;
-import dev.muster.testing.JavaChild;
 import dev.muster.testing.TestCluster;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +29,7 @@ final class LockTest {
 
     @Test
     void lockOfAKilledProcessGoesToTheNextHolder(TestCluster cluster) {
-        JavaChild first = Holders.ofLock(cluster, "killed", TTL);
+        Child first = Holders.ofLock(cluster, "killed", TTL);
         CompletableFuture<MusterLock> next = next(cluster, "killed");
 
         first.kill();
@@ -41,7 +41,7 @@ final class LockTest {
 
     @Test
     void pausedHolderHasLostTheLockWhenItContinues(TestCluster cluster) {
-        JavaChild first = Holders.ofLock(cluster, "paused", TTL);
+        Child first = Holders.ofLock(cluster, "paused", TTL);
         CompletableFuture<MusterLock> next = next(cluster, "paused");
 
         first.pause();
@@ -58,7 +58,7 @@ final class LockTest {
         return cluster.client().lockAsync(LockRequest.of(lock).maxWait(SOON).ttl(LONG_TTL));
     }
 
-    private static long token(JavaChild holder) {
+    private static long token(Child holder) {
         Matcher matcher = HELD.matcher(holder.output());
         assertThat(matcher.find()).isTrue();
         return Long.parseLong(matcher.group(1));

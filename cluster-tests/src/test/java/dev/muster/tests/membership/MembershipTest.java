@@ -9,7 +9,7 @@ import dev.muster.client.ClusterAdmin;
 import dev.muster.client.JoinStep;
 import dev.muster.client.Member;
 import dev.muster.client.MusterException;
-import dev.muster.testing.Exit;
+import dev.muster.support.Exit;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import dev.muster.testing.Workload;

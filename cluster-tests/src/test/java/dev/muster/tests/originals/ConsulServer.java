@@ -3,6 +3,7 @@ package dev.muster.tests.originals;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.support.Child;
 import dev.muster.support.FreePorts;
 import dev.muster.testing.Programs;
 import java.io.IOException;
@@ -17,11 +18,11 @@ final class ConsulServer implements AutoCloseable {
     /** The name of its node. */
     static final String NODE = "original";
 
-    private static final String MAX_SECONDS = "600";
+    private static final Duration LIFETIME = Duration.ofMinutes(10);
 
     private final URI address;
     private final Path log;
-    private final Process process;
+    private final Child process;
 
     /** Starts the server, and does not wait for it. Skips the test if the program is missing. */
     ConsulServer(Path folder) throws IOException {
@@ -40,10 +41,9 @@ final class ConsulServer implements AutoCloseable {
                         address.getPort(),
                         FreePorts.next(),
                         FreePorts.next()));
-        process = new ProcessBuilder("timeout", MAX_SECONDS, program.toString(), "agent", "-config-file=" + settings)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
+        process = Child.of(program.toString(), "agent", "-config-file=" + settings)
+                .lifetime(LIFETIME)
+                .start(log);
     }
 
     /** Returns the address when the server is the leader, and its agent has written its node into the catalog. */
@@ -62,7 +62,6 @@ final class ConsulServer implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroy();
-        process.onExit().join();
+        process.stop();
     }
 }

@@ -3,7 +3,9 @@ package dev.muster.tests.originals;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.support.Child;
 import dev.muster.support.FreePorts;
+import dev.muster.support.Jvm;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,20 +17,18 @@ import java.time.Duration;
 /** The Eureka server of Spring Cloud, on loopback. It has no peers, and resolves no names. */
 final class EurekaServer implements AutoCloseable {
     private static final Path BUILT = Path.of("..", "benchmarks", "eureka", "target");
-    private static final String MAX_SECONDS = "600";
+    private static final Duration LIFETIME = Duration.ofMinutes(10);
 
     private final URI address;
     private final Path log;
-    private final Process process;
+    private final Child process;
 
     /** Starts the server, and does not wait for it. */
     EurekaServer(Path folder) throws IOException {
         address = URI.create("http://127.0.0.1:" + FreePorts.next());
         log = folder.resolve("eureka.log");
-        process = new ProcessBuilder(
-                        "timeout",
-                        MAX_SECONDS,
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        process = Child.of(
+                        Jvm.JAVA,
                         "-Xmx256m",
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
@@ -48,9 +48,8 @@ final class EurekaServer implements AutoCloseable {
                         "--eureka.server.use-read-only-response-cache=false",
                         "--eureka.server.enable-self-preservation=false",
                         "--eureka.server.eviction-interval-timer-in-ms=500")
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
+                .lifetime(LIFETIME)
+                .start(log);
     }
 
     /** Returns the address when the server answers. */
@@ -66,7 +65,6 @@ final class EurekaServer implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroy();
-        process.onExit().join();
+        process.stop();
     }
 }

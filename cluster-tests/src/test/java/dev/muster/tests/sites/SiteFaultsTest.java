@@ -12,8 +12,8 @@ import dev.muster.client.InstanceKey;
 import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.ServiceView;
 import dev.muster.config.HostPort;
+import dev.muster.support.Child;
 import dev.muster.sync.reconcile.Reserved;
-import dev.muster.testing.JavaChild;
 import dev.muster.testing.TcpProxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -62,7 +62,7 @@ final class SiteFaultsTest {
         east.add("orders", "e1");
         east.add("secret", "s1");
         west.add("orders", "w1");
-        JavaChild first = home.startMirror(file);
+        Child first = home.startMirror(file);
         lost.forEach(name -> home.awaitIds(name + "/orders", "e1"));
         home.awaitIds("default/orders", "silent.e1");
         home.startMirror(file).awaitOutput("(?s)(contact with the site.*){5}", ofMinutes(1));
@@ -144,7 +144,7 @@ final class SiteFaultsTest {
                 SETTINGS,
                 home.export("home", home.link(), "west", "*/*"),
                 east.export("east", east.link(), "west", "*/*")));
-        JavaChild stopped = home.startMirror(file);
+        Child stopped = home.startMirror(file);
         assertNoCopyOfACopy();
 
         east.add("orders", "e1", "e2", "e3", "e4");
@@ -153,9 +153,9 @@ final class SiteFaultsTest {
         CompletableFuture<Long> removal = firstRemoval("east");
         assertThat(stopped.stop().code()).isZero();
         assertThat(home.run("status")).contains("site east: no mirror is active");
-        JavaChild killed = home.startMirror(file);
+        Child killed = home.startMirror(file);
         killed.awaitOutput("is active", ofMinutes(1));
-        JavaChild last = home.startMirror(file);
+        Child last = home.startMirror(file);
         toEast.close();
         killed.kill();
         last.awaitOutput("is active", ofMinutes(1));
@@ -210,7 +210,7 @@ final class SiteFaultsTest {
                 "register:muster/mirror*",
                 "register:locks/muster.mirror",
                 "register:east/pay");
-        JavaChild reader = home.startMirror(file, "reader");
+        Child reader = home.startMirror(file, "reader");
         home.startMirror(file, "narrow");
 
         assertThat(home.run("mirror", "--dry-run", untrusting.toString()))
@@ -230,7 +230,7 @@ final class SiteFaultsTest {
         home.add("local", "h1");
         Path file = home.sitesFile(
                 "", east.export("east", east.link(), "home", "*"), home.export("self", home.link(), "home", "*"));
-        JavaChild first = home.startMirror(file);
+        Child first = home.startMirror(file);
         home.awaitIds("east/orders", "e1");
 
         east.succeed("access", "set-role", "mirror-home", "read:default/pay");
@@ -242,7 +242,7 @@ final class SiteFaultsTest {
         home.awaitIds("east/pay", "p1", "p2");
         first.stop();
         east.add("pay", "p3");
-        JavaChild second = home.startMirror(file);
+        Child second = home.startMirror(file);
         home.awaitIds("east/pay", "p1", "p2", "p3");
         assertThat(home.ids("east/orders")).containsExactly("e1");
 

@@ -14,7 +14,7 @@ import dev.muster.client.Registration;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceSummary;
 import dev.muster.client.ServiceView;
-import dev.muster.testing.JavaChild;
+import dev.muster.support.Child;
 import dev.muster.testing.KeeperHost;
 import dev.muster.testing.TcpProxy;
 import java.io.IOException;
@@ -138,7 +138,7 @@ final class SiteTimesTest {
                                     .metadata("team", "checkout")))
                     .toList());
         }
-        AtomicReference<JavaChild> mirror = new AtomicReference<>();
+        AtomicReference<Child> mirror = new AtomicReference<>();
         measure("50,000 instances, with the start of the mirror", ofSeconds(30), () -> {
             mirror.set(home.startMirror(file));
             await().pollInterval(ofMillis(250))

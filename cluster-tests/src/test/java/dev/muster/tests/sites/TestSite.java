@@ -12,7 +12,8 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.Registration;
 import dev.muster.client.ServiceInstance;
-import dev.muster.testing.JavaChild;
+import dev.muster.support.Child;
+import dev.muster.testing.Release;
 import dev.muster.testing.TcpProxy;
 import dev.muster.testing.TestCluster;
 import java.io.IOException;
@@ -66,15 +67,15 @@ public final class TestSite implements AutoCloseable {
     }
 
     /** Starts a process with the role {@code keeper}. */
-    public JavaChild startMirror(Path file) {
+    public Child startMirror(Path file) {
         return startMirror(file, "keeper");
     }
 
-    JavaChild startMirror(Path file, String role) {
+    Child startMirror(Path file, String role) {
         Path token = newFile("token");
         succeed("access", "grant", role, role);
         succeed("access", "token", role, "--id", "t" + files, "--out", token.toString());
-        JavaChild mirror = JavaChild.start(
+        Child mirror = Release.startCurrent(
                 cluster.folder(),
                 "mirror-" + files,
                 "dev.muster.cli.Main",

@@ -20,9 +20,10 @@ import dev.muster.client.MusterException;
 import dev.muster.client.RegistryEvent;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceSummary;
+import dev.muster.support.Child;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.DataFiles;
-import dev.muster.testing.JavaChild;
+import dev.muster.testing.Release;
 import dev.muster.testing.StateHashes;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
@@ -171,7 +172,7 @@ final class EventsTest {
     @Tag("system")
     void eventPairOfAKilledClientIsClosedByItsNextProcess(TestCluster cluster) {
         EventPair.Name name = new EventPair.Name("host-1", "incident-1");
-        JavaChild keeper = JavaChild.start(
+        Child keeper = Release.startCurrent(
                 cluster.folder(),
                 "keeper",
                 UnfinishedEventPair.class.getName(),

@@ -3,9 +3,9 @@ package dev.muster.tests.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.muster.testing.Exit;
-import dev.muster.testing.JavaChild;
+import dev.muster.support.Exit;
 import dev.muster.testing.ProcessLock;
+import dev.muster.testing.Release;
 import dev.muster.testing.StateHashes;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
@@ -52,6 +52,7 @@ final class RecoverTest {
     private static Exit recover(TestCluster cluster, Path backup, TestNode survivor) {
         List<String> arguments =
                 List.of(backup.toString(), "--data", survivor.data().toString());
-        return JavaChild.start(cluster.folder(), "recover", RECOVER, arguments).awaitExit(EXIT_TIMEOUT);
+        return Release.startCurrent(cluster.folder(), "recover", RECOVER, arguments)
+                .awaitExit(EXIT_TIMEOUT);
     }
 }

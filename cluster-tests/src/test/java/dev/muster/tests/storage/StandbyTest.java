@@ -12,8 +12,9 @@ import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.ServiceInstance;
-import dev.muster.testing.JavaChild;
+import dev.muster.support.Child;
 import dev.muster.testing.ProcessLock;
+import dev.muster.testing.Release;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import java.io.IOException;
@@ -64,7 +65,7 @@ final class StandbyTest {
             Path folder = first.folder().resolve("followed");
             Path backup = first.folder().resolve("promoted.backup");
             String proxies = String.join(",", first.network().endpoints());
-            JavaChild follow =
+            Child follow =
                     muster(first, "backup", "follow", folder.toString(), "--endpoints", proxies, "--timeout", "3s");
             // Clients at the first site do not use the proxies, and continue after the cut.
             Load load = first.closedWithCluster(new Load(first.clientOf(first.awaitLeader())));
@@ -108,7 +109,7 @@ final class StandbyTest {
     }
 
     /** Returns the last revision that the command has shown as durable. */
-    private static long shownRevision(JavaChild follow) {
+    private static long shownRevision(Child follow) {
         return PROGRESS.matcher(follow.output())
                 .results()
                 .mapToLong(line -> Long.parseLong(line.group(1)))
@@ -117,7 +118,7 @@ final class StandbyTest {
     }
 
     private static long promote(TestCluster first, Path folder, Path backup) {
-        JavaChild command =
+        Child command =
                 muster(first, "standby", "promote", folder.toString(), backup.toString(), "--yes", "--timeout", "2s");
         assertThat(command.awaitExit(TIMEOUT).code()).as(command::output).isZero();
         assertThat(command.output())
@@ -208,8 +209,8 @@ final class StandbyTest {
         return cluster.nodes().stream().map(TestNode::endpoint).collect(Collectors.joining(","));
     }
 
-    private static JavaChild muster(TestCluster cluster, String... arguments) {
-        JavaChild child = JavaChild.start(cluster.folder(), arguments[0], "dev.muster.cli.Main", List.of(arguments));
+    private static Child muster(TestCluster cluster, String... arguments) {
+        Child child = Release.startCurrent(cluster.folder(), arguments[0], "dev.muster.cli.Main", List.of(arguments));
         cluster.closedWithCluster(() -> {
             if (child.isAlive()) {
                 child.kill();

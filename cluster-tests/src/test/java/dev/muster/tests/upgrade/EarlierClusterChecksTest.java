@@ -5,7 +5,7 @@ import static java.time.Duration.ofMinutes;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.client.ServiceView;
-import dev.muster.testing.JavaChild;
+import dev.muster.support.Child;
 import dev.muster.testing.ProcessLock;
 import dev.muster.testing.TestCluster;
 import dev.muster.tests.checks.HttpTargets;
@@ -32,7 +32,7 @@ final class EarlierClusterChecksTest {
             cluster.client().writeDirect(targets.registration("db", 1, "1s"));
             ServiceView db = cluster.client().view("db");
 
-            JavaChild checker = targets.startChecker(cluster, "checker");
+            Child checker = targets.startChecker(cluster, "checker");
             await().until(() -> db.instances().size() == 1);
 
             targets.setSilent(true);

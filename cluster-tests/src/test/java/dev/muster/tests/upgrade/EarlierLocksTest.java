@@ -9,8 +9,8 @@ import dev.muster.client.LockRequest;
 import dev.muster.client.LockStatus;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterLock;
+import dev.muster.support.Child;
 import dev.muster.testing.HoldLock;
-import dev.muster.testing.JavaChild;
 import dev.muster.testing.ProcessLock;
 import dev.muster.testing.Release;
 import dev.muster.testing.TestCluster;
@@ -55,7 +55,7 @@ final class EarlierLocksTest {
                 }
             });
 
-            JavaChild holder = winBesideABusyQueue(cluster, earlier);
+            Child holder = winBesideABusyQueue(cluster, earlier);
             assertThatThrownBy(() -> client.lock(JOBS.maxWait(Duration.ZERO))).hasMessageContaining("held by java");
             long token = status(client).token();
             assertThat(holder.output()).contains("HELD " + token);
@@ -76,15 +76,14 @@ final class EarlierLocksTest {
     }
 
     /** Returns when the process of the earlier release holds the lock, and nobody waits for it. */
-    private JavaChild winBesideABusyQueue(TestCluster cluster, Release earlier) {
+    private Child winBesideABusyQueue(TestCluster cluster, Release earlier) {
         List<MusterClient> rivals = Stream.generate(() -> cluster.client(builder -> builder.clientName("rival")))
                 .limit(3)
                 .toList();
         List<CompletableFuture<Void>> loops = rivals.stream()
                 .map(rival -> CompletableFuture.runAsync(() -> compete(rival), task -> new Thread(task).start()))
                 .toList();
-        JavaChild holder = JavaChild.start(
-                earlier,
+        Child holder = earlier.start(
                 cluster.folder(),
                 "holder",
                 HoldLock.class.getName(),

@@ -12,8 +12,8 @@ import dev.muster.client.InstanceStatus;
 import dev.muster.client.InstanceUpdate;
 import dev.muster.client.Registration;
 import dev.muster.client.ServiceInstance;
+import dev.muster.support.Child;
 import dev.muster.support.FreePorts;
-import dev.muster.testing.JavaChild;
 import dev.muster.testing.ProcessLock;
 import dev.muster.testing.Release;
 import dev.muster.testing.TcpProxy;
@@ -130,8 +130,7 @@ final class EarlierSitesTest {
     }
 
     private void startShop(Release examples) {
-        JavaChild shop = JavaChild.start(
-                examples,
+        Child shop = examples.start(
                 home.cluster.folder(),
                 "shop",
                 "dev.muster.examples.shop.Shop",

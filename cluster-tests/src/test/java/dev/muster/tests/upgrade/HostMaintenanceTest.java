@@ -15,7 +15,7 @@ import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceView;
 import dev.muster.config.check.Check;
 import dev.muster.config.check.CheckResult;
-import dev.muster.testing.JavaChild;
+import dev.muster.support.Child;
 import dev.muster.testing.KeeperHost;
 import dev.muster.testing.ProcessLock;
 import dev.muster.testing.Programs;
@@ -72,7 +72,7 @@ final class HostMaintenanceTest {
     private Release previous;
     private MusterClient client;
     private ServiceView view;
-    private JavaChild oldView;
+    private Child oldView;
     private int commands;
 
     @AfterEach
@@ -200,11 +200,10 @@ final class HostMaintenanceTest {
         return python.start();
     }
 
-    private JavaChild run(Release release, String words) {
+    private Child run(Release release, String words) {
         List<String> arguments = new ArrayList<>(List.of(words.split(" ", -1)));
         arguments.add("--endpoints=" + String.join(",", cluster.endpoints()));
-        JavaChild command =
-                JavaChild.start(release, cluster.folder(), "command-" + ++commands, "dev.muster.cli.Main", arguments);
+        Child command = release.start(cluster.folder(), "command-" + ++commands, "dev.muster.cli.Main", arguments);
         cluster.<AutoCloseable>closedWithCluster(command::kill);
         return command;
     }

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.muster.client.Change;
 import dev.muster.client.ServiceInstance;
-import dev.muster.testing.Exit;
-import dev.muster.testing.JavaChild;
+import dev.muster.support.Child;
+import dev.muster.support.Exit;
 import dev.muster.testing.ProcessLock;
 import dev.muster.testing.Release;
 import dev.muster.testing.TestCluster;
@@ -35,11 +35,11 @@ final class RestoredTwiceTest {
     private static final int HELD = 8;
     private static final int LOST = 9;
 
-    private final List<JavaChild> commands = new ArrayList<>();
+    private final List<Child> commands = new ArrayList<>();
 
     @AfterEach
     void endCommands() {
-        commands.forEach(JavaChild::kill);
+        commands.forEach(Child::kill);
     }
 
     @Test
@@ -49,20 +49,20 @@ final class RestoredTwiceTest {
                 .nodes(1)
                 .setting("restore.lock-pause=3s")
                 .start()) {
-            List<JavaChild> views = releases.stream()
+            List<Child> views = releases.stream()
                     .map(release -> run(cluster, release, "services watch web"))
                     .toList();
             Path backup = cluster.backUp("first.backup");
             List<Long> tokens = new ArrayList<>();
             List<Long> ordinals = new ArrayList<>();
-            List<JavaChild> holders = List.of();
+            List<Child> holders = List.of();
             for (int restores = 0; restores <= 2; restores++) {
                 if (restores > 0) {
                     cluster.destroy();
                     cluster.restore(backup);
                     ordinals.add(cluster.node(1).status().position().epochOrdinal());
                 }
-                for (JavaChild holder : holders) {
+                for (Child holder : holders) {
                     assertThat(holder.awaitExit(TIMEOUT).code())
                             .as(holder::output)
                             .isEqualTo(LOST);
@@ -97,7 +97,7 @@ final class RestoredTwiceTest {
 
             for (Release release : releases) {
                 for (Duration wait : List.of(Duration.ZERO, Duration.ofSeconds(8))) {
-                    JavaChild waiter =
+                    Child waiter =
                             run(cluster, release, "lock job --timeout=5s --wait=" + wait.toSeconds() + "s", "true");
                     Exit exit = waiter.awaitExit(TIMEOUT);
 
@@ -120,8 +120,8 @@ final class RestoredTwiceTest {
     }
 
     /** The ttl is so long that only the restore can end these locks. */
-    private List<JavaChild> hold(TestCluster cluster, List<Release> releases) {
-        List<JavaChild> holders = releases.stream()
+    private List<Child> hold(TestCluster cluster, List<Release> releases) {
+        List<Child> holders = releases.stream()
                 .map(release -> run(
                         cluster, release, "lock held-" + commands.size() + " --ttl=1h", PRINT_TOKEN + "; sleep 600"))
                 .toList();
@@ -129,7 +129,7 @@ final class RestoredTwiceTest {
         return holders;
     }
 
-    private static long token(JavaChild command) {
+    private static long token(Child command) {
         assertThat(command.awaitExit(TIMEOUT).code()).as(command::output).isZero();
         return Long.parseLong(TOKEN.matcher(command.output())
                 .results()
@@ -139,14 +139,13 @@ final class RestoredTwiceTest {
     }
 
     /** Starts {@code muster} with these words, and with a script for the shell if there is one. */
-    private JavaChild run(TestCluster cluster, Release release, String words, String... script) {
+    private Child run(TestCluster cluster, Release release, String words, String... script) {
         List<String> arguments = new ArrayList<>(List.of(words.split(" ", -1)));
         arguments.add("--endpoints=" + cluster.node(1).endpoint());
         if (script.length > 0) {
             arguments.addAll(List.of("--", "sh", "-c", script[0]));
         }
-        JavaChild command = JavaChild.start(
-                release, cluster.folder(), "command-" + commands.size(), "dev.muster.cli.Main", arguments);
+        Child command = release.start(cluster.folder(), "command-" + commands.size(), "dev.muster.cli.Main", arguments);
         commands.add(command);
         return command;
     }

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.muster.client.Change;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
-import dev.muster.testing.JavaChild;
+import dev.muster.support.Child;
 import dev.muster.testing.KeeperHost;
 import dev.muster.testing.ProcessLock;
 import dev.muster.testing.Release;
@@ -82,12 +82,12 @@ final class RolledBackFilesTest {
     void previousReleaseReadsTheDiskCacheOfAClient() {
         register("a");
         Path cache = cluster.folder().resolve("cache");
-        JavaChild writer = printView(Release.current(), cache, cluster.endpoints()[0]);
+        Child writer = printView(Release.current(), cache, cluster.endpoints()[0]);
         writer.awaitOutput("^VIEW registry a$", TIMEOUT);
         await("the list is in the cache").atMost(TIMEOUT).until(() -> hasList(cache));
         writer.kill();
 
-        JavaChild reader = printView(previous, cache, "127.0.0.1:" + cluster.sparePort());
+        Child reader = printView(previous, cache, "127.0.0.1:" + cluster.sparePort());
 
         reader.awaitOutput("^VIEW disk a$", TIMEOUT);
         reader.kill();
@@ -99,7 +99,7 @@ final class RolledBackFilesTest {
             argv: [/bin/sleep, 1000]
             register: {service: kept, endpoints: {http: {host: 127.0.0.1, port: 8080}}}
             """);
-        JavaChild current = host.keeper(cluster, "--lease=20s");
+        Child current = host.keeper(cluster, "--lease=20s");
         awaitReady(0);
         long first = host.pid("kept");
         ProcessHandle.of(first).orElseThrow().destroyForcibly();
@@ -132,7 +132,7 @@ final class RolledBackFilesTest {
      * the change.
      */
     private long follow(Release release, Path folder) {
-        JavaChild follower = start(release, "backup", "follow", folder.toString(), "--write-out", "simple");
+        Child follower = start(release, "backup", "follow", folder.toString(), "--write-out", "simple");
         follower.awaitOutput("^[0-9]+\t", TIMEOUT);
         long revision = register("followed");
         await("revision " + revision + " is in the folder")
@@ -154,27 +154,23 @@ final class RolledBackFilesTest {
     }
 
     private String command(Release release, String... arguments) {
-        JavaChild command = start(release, arguments);
+        Child command = start(release, arguments);
         assertThat(command.awaitExit(TIMEOUT).code()).as(command::output).isZero();
         return command.output();
     }
 
-    private JavaChild start(Release release, String... arguments) {
+    private Child start(Release release, String... arguments) {
         List<String> all = new ArrayList<>(List.of(arguments));
         all.add("--endpoints=" + cluster.endpoints()[0]);
-        return closeWithCluster(JavaChild.start(release, cluster.folder(), "command", CLI, all));
+        return closeWithCluster(release.start(cluster.folder(), "command", CLI, all));
     }
 
-    private JavaChild printView(Release release, Path cache, String endpoint) {
-        return closeWithCluster(JavaChild.start(
-                release,
-                cluster.folder(),
-                "view",
-                PrintView.class.getName(),
-                List.of(cache.toString(), "files", endpoint)));
+    private Child printView(Release release, Path cache, String endpoint) {
+        return closeWithCluster(release.start(
+                cluster.folder(), "view", PrintView.class.getName(), List.of(cache.toString(), "files", endpoint)));
     }
 
-    private JavaChild closeWithCluster(JavaChild child) {
+    private Child closeWithCluster(Child child) {
         cluster.closedWithCluster(() -> {
             if (child.isAlive()) {
                 child.kill();

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.muster.client.ClusterAdmin;
 import dev.muster.client.MusterException;
 import dev.muster.client.NodeStatus;
-import dev.muster.testing.JavaChild;
+import dev.muster.support.Child;
 import dev.muster.testing.Release;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
@@ -96,7 +96,7 @@ final class Upgrade {
     }
 
     private static String runFinishCommand(TestCluster cluster, TestNode node, int code) {
-        JavaChild command = JavaChild.start(
+        Child command = Release.startCurrent(
                 cluster.folder(),
                 "finish",
                 "dev.muster.cli.Main",

@@ -3,11 +3,11 @@ package dev.muster.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.support.Jvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -49,7 +49,7 @@ final class StopSignalTest {
 
     private static Process start(String how) throws IOException {
         return new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        Jvm.JAVA,
                         "-Xshare:auto",
                         "-XX:TieredStopAtLevel=1",
                         "-cp",

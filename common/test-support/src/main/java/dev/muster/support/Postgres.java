@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.support;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,18 +41,6 @@ public final class Postgres implements AutoCloseable {
         if ("root".equals(System.getProperty("user.name"))) {
             command.addAll(0, List.of("setpriv", "--reuid=nobody"));
         }
-        try {
-            Process process = new ProcessBuilder(command)
-                    .directory(Path.of("/").toFile())
-                    .redirectErrorStream(true)
-                    .start();
-            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            if (process.onExit().join().exitValue() != 0) {
-                throw new IllegalStateException(command + " failed: " + output);
-            }
-            return output.strip();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Child.of(command).in(Path.of("/")).runOrFail().strip();
     }
 }

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.muster.client.ServiceInstance;
 import dev.muster.junit.MusterExtension;
+import dev.muster.support.Child;
+import dev.muster.support.Jvm;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,7 +26,7 @@ import org.springframework.web.client.RestTemplate;
 /** Runs an application with the code that Spring generates when it is built, as for a native image. */
 @Tag("system")
 final class AheadOfTimeTest {
-    private static final File LOG = new File("target/ahead-of-time.log");
+    private static final Path LOG = Path.of("target/ahead-of-time.log");
 
     private static final Duration MAX_START = Duration.ofMinutes(3);
 
@@ -52,13 +54,13 @@ final class AheadOfTimeTest {
                 "dev.muster",
                 "shop"));
         generator.addAll(arguments);
-        assertThat(java(classPath(), generator).waitFor()).as("see %s", LOG).isZero();
+        java(classPath(), generator).awaitSuccess();
         compile(sources, classes);
 
         List<String> program =
                 new ArrayList<>(List.of("-Dspring.aot.enabled=true", AheadOfTimeApplication.class.getName()));
         program.addAll(arguments);
-        Process application = java(classes + File.pathSeparator + classPath(), program);
+        Child application = java(classes + File.pathSeparator + classPath(), program);
         try {
             await().atMost(MAX_START)
                     .until(() -> !muster.client().lookup("shop").instances().isEmpty());
@@ -66,8 +68,7 @@ final class AheadOfTimeTest {
             String url = "http://" + shop.endpoint("http").address() + "/call";
             assertThat(new RestTemplate().getForObject(url, String.class)).isEqualTo("the shop");
         } finally {
-            application.destroy();
-            application.waitFor();
+            application.stop();
         }
     }
 
@@ -75,18 +76,12 @@ final class AheadOfTimeTest {
         return System.getProperty("java.class.path");
     }
 
-    private static Process java(String classPath, List<String> arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                classPath));
+    private static Child java(String classPath, List<String> arguments) {
+        List<String> command =
+                new ArrayList<>(List.of(Jvm.JAVA, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", classPath));
+        command.addAll(Jvm.coverage());
         command.addAll(arguments);
-        return new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(LOG))
-                .start();
+        return Child.of(command).start(LOG);
     }
 
     private static void compile(Path sources, Path classes) throws IOException {

@@ -8,8 +8,9 @@ import static org.awaitility.Awaitility.await;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
 import dev.muster.junit.MusterExtension;
+import dev.muster.support.Child;
+import dev.muster.support.Jvm;
 import java.io.BufferedReader;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
@@ -109,8 +110,8 @@ final class KilledInstanceTest {
 
     @Test
     void callersWithRetriesDoNotNoticeAKilledInstance() throws Exception {
-        Process killed = start("o1", LEASE);
-        Process other = start("o2", LONG_LEASE);
+        Child killed = start("o1", LEASE);
+        Child other = start("o2", LONG_LEASE);
         ExecutorService callers = Executors.newCachedThreadPool();
         try {
             await().atMost(MAX_START)
@@ -136,15 +137,15 @@ final class KilledInstanceTest {
                                     .block())));
             await().until(() -> answers.contains("o1") && answers.contains("o2"));
 
-            killed.destroyForcibly().waitFor();
+            killed.kill();
             muster.await("orders", 1);
             // They end only when a call fails.
             assertThat(calls).noneMatch(Future::isDone);
             assertThat(answers).containsOnly("o1", "o2");
         } finally {
             callers.shutdownNow();
-            killed.destroyForcibly();
-            other.destroyForcibly();
+            killed.close();
+            other.close();
         }
     }
 
@@ -154,19 +155,8 @@ final class KilledInstanceTest {
         }
     }
 
-    private static Process start(String name, Duration lease) throws IOException {
-        return new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Instance.class.getName(),
-                        muster.endpoint(),
-                        name,
-                        lease.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(new File("target/" + name + ".log"))
-                .start();
+    private static Child start(String name, Duration lease) {
+        return Child.of(Jvm.command(List.of(), Instance.class, muster.endpoint(), name, lease.toString()))
+                .start(Path.of("target", name + ".log"));
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.spring;
 
+import dev.muster.support.Child;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -16,9 +17,9 @@ final class PemCertificate {
 
     private PemCertificate() {}
 
-    static void create(Path certificate, Path key) throws IOException, GeneralSecurityException, InterruptedException {
+    static void create(Path certificate, Path key) throws IOException, GeneralSecurityException {
         Path store = certificate.resolveSibling("store.p12");
-        Process keytool = new ProcessBuilder(
+        Child.of(
                         Path.of(System.getProperty("java.home"), "bin", "keytool")
                                 .toString(),
                         "-genkeypair",
@@ -34,11 +35,7 @@ final class PemCertificate {
                         "EC",
                         "-dname",
                         "CN=localhost")
-                .inheritIO()
-                .start();
-        if (keytool.waitFor() != 0) {
-            throw new IOException("keytool ended with " + keytool.exitValue());
-        }
+                .runOrFail();
         KeyStore entries = KeyStore.getInstance("PKCS12");
         try (InputStream in = Files.newInputStream(store)) {
             entries.load(in, PASSWORD.toCharArray());

@@ -13,7 +13,7 @@ import dev.muster.keeper.jvm.AttachedJvm;
 import dev.muster.keeper.memory.FaultyService;
 import dev.muster.keeper.memory.HeapUser;
 import dev.muster.keeper.process.Processes;
-import dev.muster.keeper.process.TestSignals;
+import dev.muster.support.Child;
 import dev.muster.support.FreePorts;
 import dev.muster.support.Seeds;
 import java.io.IOException;
@@ -130,7 +130,7 @@ final class MemoryRecoveryTest {
         host.stop();
         host.start();
         assertThat(host.awaitReady("orders")).isEqualTo(next);
-        TestSignals.send("KILL", next);
+        Child.signal("KILL", next);
         assertThat(flags(host.awaitRestarted("orders", next))).contains("ThreadStackSize=1180");
         assertThat(host.incidents("orders").stream().filter(line -> line.startsWith(BEFORE)))
                 .as("the next keeper does not report handled errors again")
@@ -195,12 +195,12 @@ final class MemoryRecoveryTest {
 
         Files.delete(door);
         await().atMost(TestHost.TIMEOUT).pollInterval(Duration.ofMillis(10)).until(() -> bundleHas("vm-flags.txt"));
-        TestSignals.send("STOP", pid);
+        Child.signal("STOP", pid);
         Duration beyondTheTimeOfASilentJvm = Duration.ofSeconds(20);
         await().during(beyondTheTimeOfASilentJvm)
                 .atMost(beyondTheTimeOfASilentJvm.plusSeconds(5))
                 .until(() -> TestHost.isAlive(pid));
-        TestSignals.send("CONT", pid);
+        Child.signal("CONT", pid);
 
         awaitIncident("MEMORY_DIAGNOSED");
         assertThat(bundleHas("heap.hprof.gz")).isTrue();
@@ -316,7 +316,7 @@ final class MemoryRecoveryTest {
         long old = startUnreadySecondProcess();
         long second = secondPid();
 
-        TestSignals.send(signal, old);
+        Child.signal(signal, old);
         await().atMost(TestHost.TIMEOUT).until(() -> List.of("starting", "hung").contains(host.phase("orders")));
         Files.createFile(host.manifests().resolve("door"));
 
@@ -384,7 +384,7 @@ final class MemoryRecoveryTest {
         assertThat(TestHost.isAlive(old))
                 .as("the old process while the new one serves")
                 .isTrue();
-        TestSignals.send("KILL", next);
+        Child.signal("KILL", next);
         awaitIncident(AFTER);
 
         assertThat(host.awaitReady("orders")).isEqualTo(old);

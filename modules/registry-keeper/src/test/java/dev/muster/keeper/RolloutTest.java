@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
-import dev.muster.keeper.process.TestSignals;
+import dev.muster.support.Child;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -135,7 +135,7 @@ final class RolloutTest {
                 .containsSubsequence("a-1", "exit 3", "serves on", "not changed: a-2", "no database");
         host.stop();
         host.start();
-        TestSignals.send("TERM", second);
+        Child.signal("TERM", second);
         host.awaitRestarted("a-2", second);
         assertThat(history()).endsWith("start a-1 bad", "stop a-2", "start a-2 v1");
         assertThat(host.pid("a-1")).isEqualTo(first);
@@ -219,7 +219,7 @@ final class RolloutTest {
         define("a", "v2", "copies: 3", "trial: 3s");
         CompletableFuture<String> failure = CompletableFuture.supplyAsync(() -> host.rollOut(APPLY));
         await().atMost(TestHost.TIMEOUT).until(() -> history().contains("start a-2 v2"));
-        TestSignals.send("TERM", host.pid("a-1"));
+        Child.signal("TERM", host.pid("a-1"));
 
         assertThat(failure.join()).contains("a-1 has not lasted", "not changed: a-3");
         assertThat(pids.subList(1, 3)).allMatch(TestHost::isAlive);

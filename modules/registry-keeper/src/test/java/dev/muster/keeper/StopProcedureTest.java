@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.muster.keeper.process.Processes;
-import dev.muster.keeper.process.TestSignals;
+import dev.muster.support.Child;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -142,7 +142,7 @@ final class StopProcedureTest {
         long first =
                 startDaemon("sleep 1000 & trap 'echo $! > %1$s; exit' USR2; echo $$ > %1$s; wait".formatted(pidFile));
 
-        TestSignals.send("USR2", first);
+        Child.signal("USR2", first);
 
         assertThat(TestHost.isAlive(host.awaitRestarted("orders", first))).isTrue();
         assertThat(host.incidents("orders")).isEmpty();

@@ -8,8 +8,9 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.muster.support.Child;
+import dev.muster.support.Jvm;
 import java.io.ByteArrayOutputStream;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.UnixDomainSocketAddress;
@@ -36,7 +37,7 @@ final class TestHost {
 
     private final Path folder;
     private @Nullable Keeper keeper;
-    private @Nullable Process process;
+    private @Nullable Child process;
 
     TestHost() throws IOException {
         this(Path.of(System.getProperty("java.io.tmpdir")));
@@ -94,7 +95,7 @@ final class TestHost {
     /** Starts a keeper in a separate process with additional environment variables. */
     void startProcess(Map<String, String> environment, String... options) throws IOException {
         List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                Jvm.JAVA,
                 "-Xmx48m",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
@@ -106,18 +107,13 @@ final class TestHost {
                 "--data=" + data(),
                 "--endpoints=none"));
         command.addAll(List.of(options));
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .directory(folder.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(new File(folder.toFile(), "keeper.log")));
-        builder.environment().putAll(environment);
-        process = builder.start();
+        process = Child.of(command).in(folder).with(environment).start(folder.resolve("keeper.log"));
     }
 
     /** Starts a keeper in the background with a shell that restarts it. */
     void startDaemon(String... options) throws Exception {
         startProcess(Stream.concat(Stream.of("--daemon"), Stream.of(options)).toArray(String[]::new));
-        assertThat(process.waitFor()).isZero();
+        process.awaitSuccess();
     }
 
     /** The keeper that the pid file names. */
@@ -135,7 +131,7 @@ final class TestHost {
 
     /** Kills the keeper's process with SIGKILL. */
     void killProcess() {
-        process.destroyForcibly().onExit().join();
+        process.kill();
     }
 
     /** Shuts down the keeper in this process, like SIGTERM. */
@@ -283,7 +279,7 @@ final class TestHost {
             }
         }));
         if (process != null) {
-            process.destroyForcibly().onExit().join();
+            process.kill();
         }
         if (keeper != null) {
             keeper.close();

@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.muster.keeper.disk.ChecksummedFile;
-import dev.muster.keeper.process.TestSignals;
+import dev.muster.support.Child;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -52,7 +52,7 @@ final class UnitKeeperTest {
         List<Long> millis = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             long start = System.nanoTime();
-            TestSignals.send("KILL", pid);
+            Child.signal("KILL", pid);
             pid = host.awaitRestarted("orders", pid);
             millis.add((System.nanoTime() - start) / 1_000_000);
         }
@@ -133,7 +133,7 @@ final class UnitKeeperTest {
         assertThat(host.status("orders").get("starts").getAsLong()).isEqualTo(1);
 
         long start = System.nanoTime();
-        TestSignals.send("KILL", orders);
+        Child.signal("KILL", orders);
         host.awaitRestarted("orders", orders);
         System.out.println(
                 "a killed adopted process ran again after " + (System.nanoTime() - start) / 1_000_000 + " ms");
@@ -147,7 +147,7 @@ final class UnitKeeperTest {
         host.start();
         long pid = host.awaitReady("orders");
         host.stop();
-        TestSignals.send("KILL", pid);
+        Child.signal("KILL", pid);
         await().until(() -> !TestHost.isAlive(pid));
         host.start();
 
@@ -197,7 +197,7 @@ final class UnitKeeperTest {
         host.unit("orders", SLEEP);
         host.start();
         long pid = host.awaitReady("orders");
-        TestSignals.send("STOP", pid);
+        Child.signal("STOP", pid);
 
         host.awaitRestarted("orders", pid);
         assertThat(TestHost.isAlive(pid)).isFalse();
@@ -224,7 +224,7 @@ final class UnitKeeperTest {
                     .toFile();
             assertThat(old.setLastModified(i * 1_000L)).isTrue();
         }
-        TestSignals.send("STOP", pid);
+        Child.signal("STOP", pid);
 
         host.awaitRestarted("orders", pid);
         assertThat(dumps.toFile().list()).hasSize(50).contains("old.60.threads").doesNotContain("old.11.threads");
@@ -283,7 +283,7 @@ final class UnitKeeperTest {
         await().atMost(TestHost.TIMEOUT).until(() -> host.log("orders").contains("child"));
         long remainingPid = Long.parseLong(host.log("orders").strip().split(" ", -1)[1]);
         assertThat(TestHost.isAlive(remainingPid)).isTrue();
-        TestSignals.send("KILL", pid);
+        Child.signal("KILL", pid);
 
         host.awaitRestarted("orders", pid);
         assertThat(TestHost.isAlive(remainingPid)).isFalse();
@@ -375,7 +375,7 @@ final class UnitKeeperTest {
         host.start();
         long pid = host.awaitReady("proxy");
         assertThat(Files.readString(pidFile).strip()).isEqualTo(Long.toString(pid));
-        TestSignals.send("KILL", pid);
+        Child.signal("KILL", pid);
         long next = host.awaitRestarted("proxy", pid);
         assertThat(host.incidents("proxy").stream().map(line -> line.split(" ", 2)[0]))
                 .containsExactly(
@@ -412,7 +412,7 @@ final class UnitKeeperTest {
         host.unit("orders", "argv: [/bin/sleep, 1000]", "ready: {exec: [/bin/false], every: 1s}");
         host.start();
         long pid = await().until(() -> host.pid("orders"), started -> started != 0);
-        TestSignals.send("KILL", pid);
+        Child.signal("KILL", pid);
         await().atMost(TestHost.TIMEOUT).until(() -> host.incidents("orders").size() == 1);
         host.stop();
         host.start();
@@ -429,7 +429,7 @@ final class UnitKeeperTest {
         host.start();
         long pid = host.awaitReady("orders");
         host.command("{'do': 'pause', 'unit': 'orders', 'millis': 600000}");
-        TestSignals.send("KILL", pid);
+        Child.signal("KILL", pid);
         host.awaitPhase("orders", "down");
         awaitRestartsOfWitness();
         assertThat(host.phase("orders")).isEqualTo("down");
@@ -510,7 +510,7 @@ final class UnitKeeperTest {
     private void awaitRestartsOfWitness() throws Exception {
         for (int i = 0; i < 2; i++) {
             long pid = host.awaitReady("witness");
-            TestSignals.send("KILL", pid);
+            Child.signal("KILL", pid);
             host.awaitRestarted("witness", pid);
         }
     }

@@ -12,6 +12,7 @@ import dev.muster.core.keyspace.Uint128;
 import dev.muster.server.metrics.MetricsFormat;
 import dev.muster.server.metrics.ServicesPage;
 import dev.muster.server.replica.Replicas;
+import dev.muster.support.Child;
 import dev.muster.v1.CreateKeyspaceRequest;
 import dev.muster.v1.KeyspacesGrpc;
 import dev.muster.v1.LookupRequest;
@@ -322,11 +323,8 @@ final class MetricsTest {
                     System.out.println(reason);
                     return abort(reason);
                 });
-        Process check = new ProcessBuilder(program, "test", "rules", "src/test/resources/monitoring/alerts-test.yml")
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(check.waitFor()).as(output).isZero();
+        Child.of(program, "test", "rules", "src/test/resources/monitoring/alerts-test.yml")
+                .runOrFail();
     }
 
     private String page() {

@@ -4,8 +4,9 @@ package dev.muster.server.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.muster.server.Hang;
 import dev.muster.server.storage.StorageException.Kind;
+import dev.muster.support.Child;
+import dev.muster.support.Jvm;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -13,7 +14,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -73,23 +73,11 @@ final class DataFolderTest {
     }
 
     private static boolean isFreeForAnotherProcess(Path lock) throws Exception {
-        String classes = Path.of(DataFolderTest.class
-                        .getProtectionDomain()
-                        .getCodeSource()
-                        .getLocation()
-                        .toURI())
-                .toString();
-        Process other = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        classes,
-                        LockAttempt.class.getName(),
-                        lock.toString())
-                .inheritIO()
-                .start();
-        assertThat(other.waitFor(Hang.SECONDS, TimeUnit.SECONDS)).isTrue();
-        assertThat(other.exitValue()).isIn(LockAttempt.FREE, LockAttempt.HELD);
-        return other.exitValue() == LockAttempt.FREE;
+        String classes = Jvm.classPathOf(LockAttempt.class);
+        Child.Result other = Child.of(Jvm.JAVA, "-cp", classes, LockAttempt.class.getName(), lock.toString())
+                .run();
+        assertThat(other.code()).as(other.text()).isIn(LockAttempt.FREE, LockAttempt.HELD);
+        return other.code() == LockAttempt.FREE;
     }
 
     /** The program of another process: tries to lock a file and reports the result as its exit code. */

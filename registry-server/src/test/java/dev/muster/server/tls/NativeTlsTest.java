@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.muster.config.node.TlsEngine;
 import dev.muster.config.node.TlsMode;
 import dev.muster.server.Hang;
+import dev.muster.support.Child;
 import dev.muster.tls.TlsCredentials;
 import dev.muster.tls.TlsFiles;
 import io.grpc.Grpc;
@@ -26,7 +27,6 @@ import io.netty.handler.ssl.OpenSslSession;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -161,11 +161,6 @@ final class NativeTlsTest {
         List<String> command =
                 new ArrayList<>(List.of("/usr/bin/openssl", "req", "-x509", "-nodes", "-subj", "/CN=" + subject));
         command.addAll(List.of(arguments.split(" ")));
-        Process process = new ProcessBuilder(command)
-                .directory(folder.toFile())
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(output).isZero();
+        Child.of(command).in(folder).runOrFail();
     }
 }

@@ -12,6 +12,8 @@ import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.Console;
 import dev.muster.client.Consistency;
 import dev.muster.client.MusterException.Reason;
+import dev.muster.support.Child;
+import dev.muster.support.Jvm;
 import dev.muster.v1.FollowBackupResponse;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -92,8 +94,7 @@ final class BackupCommandTest {
     @Test
     void theReaderOfANamedPipeReceivesTheBackup() throws IOException, InterruptedException {
         Path pipe = folder.resolve("pipe");
-        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
-                .isZero();
+        Child.of("mkfifo", pipe.toString()).runOrFail();
         Process reader = new ProcessBuilder("cat", pipe.toString())
                 .redirectOutput(file.toFile())
                 .start();
@@ -128,7 +129,7 @@ final class BackupCommandTest {
         Files.createSymbolicLink(folder.resolve("stdout"), Path.of("/proc/self/fd/1"));
         Path messages = folder.resolve("messages");
         Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        Jvm.JAVA,
                         "-XX:TieredStopAtLevel=1",
                         "-cp",
                         System.getProperty("java.class.path"),

@@ -21,6 +21,7 @@ import dev.muster.client.LookupResult;
 import dev.muster.client.MusterException.Reason;
 import dev.muster.client.Position;
 import dev.muster.client.Registration.State;
+import dev.muster.support.Jvm;
 import dev.muster.sync.backup.RegularBackups;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -286,7 +287,7 @@ final class RegularBackupsTest {
                         "-c",
                         "ulimit -f 0; exec \"$@\"",
                         "sh",
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        Jvm.JAVA,
                         "-XX:-UsePerfData",
                         "-XX:TieredStopAtLevel=1",
                         "-cp",

@@ -3,6 +3,7 @@ package dev.muster.cli.context;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.support.Child;
 import dev.muster.tls.CertificateExpiry;
 import dev.muster.tls.TlsFiles;
 import java.io.IOException;
@@ -45,8 +46,7 @@ final class CertificateAlarmTest {
     @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void pipeIsNotReadAgain(@TempDir Path folder) throws IOException, InterruptedException {
         Path pipe = folder.resolve("pipe");
-        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
-                .isZero();
+        Child.of("mkfifo", pipe.toString()).runOrFail();
 
         assertThat(CertificateExpiry.problem(TlsFiles.of(pipe, pipe, pipe), now))
                 .isEmpty();

@@ -4,6 +4,8 @@ package dev.muster.cli.heap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.muster.support.Child;
+import dev.muster.support.Jvm;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -30,25 +32,15 @@ final class HolderSearchTest {
     @Timeout(120)
     void leaksOfARealJvmAreNamedByTheirFields(Path jdk, @TempDir Path folder) throws Exception {
         Path dump = folder.resolve("heap.hprof.gz");
-        Path classes = Path.of(LeakingProgram.class
-                .getProtectionDomain()
-                .getCodeSource()
-                .getLocation()
-                .toURI());
-        Process program = new ProcessBuilder(
+        Child.of(
                         jdk.resolve("bin/java").toString(),
                         "-Xmx256m",
                         "-XX:+UseG1GC",
                         "-cp",
-                        classes.toString(),
+                        Jvm.classPathOf(LeakingProgram.class),
                         LeakingProgram.class.getName(),
                         dump.toString())
-                .start();
-        try {
-            assertThat(program.waitFor()).isZero();
-        } finally {
-            program.destroyForcibly();
-        }
+                .runOrFail();
 
         List<Holder> holders =
                 HolderSearch.analyse(() -> Files.newInputStream(dump), HEAP).descendants(4 << 20);

@@ -11,6 +11,7 @@ import dev.muster.cli.heap.SampleDump;
 import dev.muster.client.LookupResult;
 import dev.muster.client.MusterException;
 import dev.muster.client.ServiceInstance;
+import dev.muster.support.Child;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.StandardProtocolFamily;
@@ -265,10 +266,7 @@ final class KeeperCommandTest {
     @Test
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void logOfABundleThatIsAPipeIsNotOpened() throws Exception {
-        assertThat(new ProcessBuilder("mkfifo", folder.resolve("log.txt").toString())
-                        .start()
-                        .waitFor())
-                .isZero();
+        Child.of("mkfifo", folder.resolve("log.txt").toString()).runOrFail();
 
         assertThat(run("keeper", "heap", folder.toString()).messages()).contains("no heap dump");
     }

@@ -3,11 +3,11 @@ package dev.muster.cli.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.support.Jvm;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.StandardSocketOptions;
-import java.nio.file.Path;
 
 /** A child process that listens at an address until its input ends. */
 public final class ListeningProcess implements AutoCloseable {
@@ -18,7 +18,7 @@ public final class ListeningProcess implements AutoCloseable {
     /** Returns when the process listens. */
     public ListeningProcess(String host, int port) throws IOException {
         process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        Jvm.JAVA,
                         "-cp",
                         System.getProperty("java.class.path"),
                         ListeningProcess.class.getName(),

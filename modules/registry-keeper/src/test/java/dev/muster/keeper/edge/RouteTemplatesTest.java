@@ -5,13 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import dev.muster.client.ServiceInstance;
+import dev.muster.support.Child;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,11 +77,7 @@ final class RouteTemplatesTest {
             List<String> command = name.equals("haproxy")
                     ? List.of(program, "-c", "-f", file.toString())
                     : List.of(program, "validate", "--adapter", "caddyfile", "--config", file.toString());
-            ProcessBuilder check = new ProcessBuilder(command).redirectErrorStream(true);
-            check.environment().put("HOME", folder.toString());
-            Process process = check.start();
-            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(process.onExit().join().exitValue()).as(output).isZero();
+            Child.of(command).with(Map.of("HOME", folder.toString())).runOrFail();
         }
     }
 

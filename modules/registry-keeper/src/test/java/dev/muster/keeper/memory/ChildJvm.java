@@ -5,7 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.muster.keeper.process.ProcessId;
 import dev.muster.keeper.process.Processes;
-import dev.muster.keeper.process.TestSignals;
+import dev.muster.support.Child;
+import dev.muster.support.Jvm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Runs a {@link FaultyService} in a separate JVM, and kills it at the end. Not thread-safe. */
@@ -36,13 +36,11 @@ public final class ChildJvm implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
-    private final Process process;
-    private final Path log;
+    private final Child process;
     private final int port;
 
-    private ChildJvm(Process process, Path log, int port) {
+    private ChildJvm(Child process, int port) {
         this.process = process;
-        this.log = log;
         this.port = port;
     }
 
@@ -85,7 +83,7 @@ public final class ChildJvm implements AutoCloseable {
     public static LaunchCommand launch(Path jdk, List<String> options) {
         List<String> argv = new ArrayList<>(List.of(jdk.resolve("bin/java").toString()));
         argv.addAll(options);
-        argv.addAll(List.of("-cp", classes(), FaultyService.class.getName(), "0"));
+        argv.addAll(List.of("-cp", Jvm.classPathOf(FaultyService.class), FaultyService.class.getName(), "0"));
         return new LaunchCommand(argv, Map.of());
     }
 
@@ -98,31 +96,19 @@ public final class ChildJvm implements AutoCloseable {
     public static ChildJvm start(LaunchCommand launch, Path folder) {
         try {
             Path log = Files.createTempFile(folder, "child", ".log");
-            ProcessBuilder builder =
-                    new ProcessBuilder(launch.argv()).redirectErrorStream(true).redirectOutput(log.toFile());
-            builder.environment().putAll(launch.environment());
-            Process process = builder.start();
+            Child process = Child.of(launch.argv()).with(launch.environment()).start(log);
             try {
                 String ready = await().atMost(START_TIMEOUT)
                         .pollInterval(Duration.ofMillis(20))
                         .until(() -> readyLine(log), line -> !line.isEmpty());
-                return new ChildJvm(process, log, Integer.parseInt(ready.replaceAll("\\D", "")));
+                return new ChildJvm(process, Integer.parseInt(ready.replaceAll("\\D", "")));
             } catch (RuntimeException e) {
-                process.destroyForcibly();
+                process.close();
                 throw e;
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    private static String classes() {
-        return Path.of(URI.create(FaultyService.class
-                        .getProtectionDomain()
-                        .getCodeSource()
-                        .getLocation()
-                        .toString()))
-                .toString();
     }
 
     private static String readyLine(Path log) throws IOException {
@@ -137,7 +123,7 @@ public final class ChildJvm implements AutoCloseable {
     }
 
     public Path log() {
-        return log;
+        return process.log();
     }
 
     public boolean isAlive() {
@@ -153,7 +139,7 @@ public final class ChildJvm implements AutoCloseable {
 
     /** Sends a signal by name. */
     public void signal(String name) {
-        TestSignals.send(name, process.pid());
+        process.signal(name);
     }
 
     /** Suspends the JVM, and waits for all its threads: each one stops only when it next gets a processor. */
@@ -175,11 +161,6 @@ public final class ChildJvm implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroyForcibly();
-        try {
-            process.waitFor(10, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        process.close();
     }
 }

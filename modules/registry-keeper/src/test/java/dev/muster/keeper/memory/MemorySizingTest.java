@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.muster.keeper.memory.MemoryGrowth.Grown;
 import dev.muster.keeper.memory.MemoryGrowth.Reason;
 import dev.muster.keeper.memory.MemoryGrowth.Refused;
+import dev.muster.support.Child;
 import dev.muster.support.Seeds;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -223,10 +223,7 @@ final class MemorySizingTest {
         for (LaunchCommand line : lines) {
             LaunchCommand heap = grown(HEAP, line, Map.of(MemoryOption.HEAP, 64 * MIB));
             LaunchCommand both = grown(STACK, heap, BY_DEFAULT);
-            ProcessBuilder builder = new ProcessBuilder(both.argv()).redirectErrorStream(true);
-            builder.environment().putAll(both.environment());
-            Process process = builder.start();
-            String flags = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            String flags = Child.of(both.argv()).with(both.environment()).run().text();
             assertThat(flags)
                     .containsPattern("MaxHeapSize +=  *" + 74 * MIB)
                     .containsPattern("ThreadStackSize += 1180 ");

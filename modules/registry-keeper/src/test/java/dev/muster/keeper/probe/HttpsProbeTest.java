@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import dev.muster.host.probe.ProbeOutcome;
 import dev.muster.keeper.manifest.Manifest.Target;
+import dev.muster.support.Child;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -63,7 +64,7 @@ final class HttpsProbeTest {
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString()));
         keytool.addAll(List.of("-genkeypair", "-keyalg", "EC", "-dname", "CN=probe", "-ext", "san=dns:localhost"));
         keytool.addAll(List.of("-keystore", file.toString(), "-storepass", PASSWORD));
-        assertThat(new ProcessBuilder(keytool).start().waitFor()).isZero();
+        Child.of(keytool).runOrFail();
 
         KeyStore store = KeyStore.getInstance(file.toFile(), PASSWORD.toCharArray());
         KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());

@@ -3,8 +3,11 @@ package dev.muster.keeper.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.support.Child;
+import dev.muster.support.Jvm;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -20,17 +23,10 @@ final class KillCommandTest {
     void signalsAreSentWhereTheProgramKillIsMissing() throws Exception {
         Process target = new ProcessBuilder("/bin/sleep", "1000").start();
         try {
-            ProcessBuilder sender = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-cp",
-                            System.getProperty("java.class.path"),
-                            KillCommandTest.class.getName(),
-                            Long.toString(target.pid()))
-                    .inheritIO();
-            sender.environment().put("PATH", "/nowhere");
+            Child.of(Jvm.command(List.of(), KillCommandTest.class, Long.toString(target.pid())))
+                    .with(Map.of("PATH", "/nowhere"))
+                    .runOrFail();
 
-            assertThat(sender.start().waitFor()).isZero();
             assertThat(target.waitFor(20, TimeUnit.SECONDS)).isTrue();
             assertThat(target.exitValue()).isEqualTo(KILLED_BY_TERM);
         } finally {

@@ -8,6 +8,7 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.internal.FakeNode;
 import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.status.ErrorStatus;
+import dev.muster.support.Jvm;
 import dev.muster.v1.LookupResponse;
 import dev.muster.v1.Reason;
 import java.io.BufferedReader;
@@ -19,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -50,16 +52,8 @@ class NamedClusterTest {
     @BeforeEach
     void startProgram() throws IOException {
         resolvesTo(first, second, third);
-        program = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-Djdk.net.hosts.file=" + folder.resolve("hosts"),
-                        "-Dsun.net.inetaddr.ttl=0",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Program.class.getName(),
-                        NAME + ":" + first.port())
+        List<String> options = List.of("-Djdk.net.hosts.file=" + folder.resolve("hosts"), "-Dsun.net.inetaddr.ttl=0");
+        program = new ProcessBuilder(Jvm.command(options, Program.class, NAME + ":" + first.port()))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         input = program.outputWriter(StandardCharsets.UTF_8);

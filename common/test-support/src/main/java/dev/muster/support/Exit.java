@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.testing;
+package dev.muster.support;
 
 import java.time.Duration;
 
