@@ -92,6 +92,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <assertj.version>3.27.7</assertj.version>
     <jazzer.version>0.30.0</jazzer.version>
+    <jacoco.version>0.8.16</jacoco.version>
     <archunit.version>1.5.0</archunit.version>
     <!-- The newest Error Prone that loads on JDK 17: one version gives the same findings everywhere. It more than doubles
          the time of the compiler, so only the profile "checks" runs it. -->
@@ -115,7 +116,7 @@
     <test.tags>none()</test.tags>
     <!-- The output of tests goes to files, unless tests are selected. FailureNotice names the file of a failed test. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
-    <!-- Set by the profile "coverage". -->
+    <!-- Set by the profile "coverage", and by ".ci/run release". -->
     <coverage.agent/>
     <!-- Classes of cluster tests at a time. -->
     <cluster.test.forks>2</cluster.test.forks>
@@ -822,7 +823,7 @@
           <plugin>
             <groupId>org.jacoco</groupId>
             <artifactId>jacoco-maven-plugin</artifactId>
-            <version>0.8.16</version>
+            <version>${jacoco.version}</version>
             <configuration>
               <includes>
                 <include>dev/muster/**</include>

@@ -17,7 +17,7 @@ mkdir -p cluster-tests/target
 rounds=0
 while ((SECONDS < seconds)); do
   left=$((seconds - SECONDS))
-  if ! ./mvnw -Dtest.tags=soak --projects cluster-tests --also-make verify -Dsurefire.failIfNoSpecifiedTests=false \
+  if ! ./mvnw -Dtest='FiveNodesTest#allFaults*' --projects cluster-tests --also-make verify -Dsurefire.failIfNoSpecifiedTests=false \
     -Dchaos.seed=$((RANDOM << 15 | RANDOM)) -Dchaos.seconds=$((left < round_seconds ? left : round_seconds)) >"$log" 2>&1; then
     grep -a '^chaos seed=' "$log" || tail -n 30 "$log"
     echo "soak: FAILED in round $((rounds + 1)) after $SECONDS s; see $log and cluster-tests/target/chaos" >&2

@@ -13,7 +13,23 @@
   <name>Muster :: gate</name>
   <description>Decides what .ci/run runs, and judges the results.</description>
 
+  <properties>
+    <!-- The version that JaCoCo needs. -->
+    <asm.version>9.11.1</asm.version>
+  </properties>
+
   <dependencies>
+    <dependency>
+      <groupId>org.jacoco</groupId>
+      <artifactId>org.jacoco.report</artifactId>
+      <version>${jacoco.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.jacoco</groupId>
+      <artifactId>org.jacoco.agent</artifactId>
+      <version>${jacoco.version}</version>
+      <classifier>runtime</classifier>
+    </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>

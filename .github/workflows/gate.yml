@@ -13,6 +13,4 @@ jobs:
   gate:
     uses: ./.github/workflows/run.yml
     with:
-      # On main, the change is what was pushed. The gate compares other branches with main.
-      since: ${{ github.ref_name == 'main' && !github.event.created && !github.event.forced && github.event.before || '' }}
       minutes: 55

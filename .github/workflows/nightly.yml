@@ -1,23 +1,23 @@
 # SPDX-License-Identifier: Apache-2.0
-# All suites, each night, on request and for a release. See docs/internals/testing.md.
+# All tests at full scale and the mutants, each night and on request. See docs/internals/testing.md.
 name: nightly
 
 on:
   schedule:
     - cron: "17 1 * * *"
   workflow_dispatch:
-  workflow_call:
 
 permissions:
   contents: read
 
 jobs:
-  suites:
+  nightly:
     strategy:
       fail-fast: false
       matrix:
-        part: [1/8, 2/8, 3/8, 4/8, 5/8, 6/8, 7/8, 8/8]
+        area: [compatibility, simulation, keeper, storage, bridges, clients, installation, tools, consensus, server]
     uses: ./.github/workflows/run.yml
     with:
-      part: ${{ matrix.part }}
-      minutes: 240
+      command: nightly
+      area: ${{ matrix.area }}
+      minutes: 350

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# For a tag vVERSION: the gate, all suites, and then a draft of the release. See docs/internals/contributing.md.
+# For a tag vVERSION: the release run, and then a draft of the release. See docs/internals/contributing.md.
 name: release
 
 on:
@@ -19,19 +19,15 @@ jobs:
           persist-credentials: false
       - run: .ci/release check
 
-  gate:
+  test:
     needs: check
     uses: ./.github/workflows/run.yml
     with:
-      since: HEAD
-      minutes: 55
-
-  suites:
-    needs: check
-    uses: ./.github/workflows/nightly.yml
+      command: release
+      minutes: 200
 
   draft:
-    needs: [gate, suites]
+    needs: [test]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:

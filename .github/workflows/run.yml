@@ -5,12 +5,12 @@ name: run
 on:
   workflow_call:
     inputs:
-      since:
-        description: the value of --since; empty for none
+      command:
+        description: release or nightly; empty for the gate
         type: string
         default: ""
-      part:
-        description: the value of --part; empty for the gate
+      area:
+        description: the only area of a nightly run
         type: string
         default: ""
       minutes:
@@ -52,16 +52,17 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: .ci/run ${SINCE:+--since "$SINCE"} ${PART:+--part "$PART"}
+      - run: .ci/run ${COMMAND:+"$COMMAND"} ${AREA:+"$AREA"}
         env:
-          SINCE: ${{ inputs.since }}
-          PART: ${{ inputs.part }}
+          COMMAND: ${{ inputs.command }}
+          AREA: ${{ inputs.area }}
       - uses: actions/upload-artifact@v4
-        if: failure()
+        if: failure() || inputs.command == 'release'
         with:
           name: reports-${{ job.check_run_id }}
+          include-hidden-files: true
           path: |
-            target/gate
+            .ci/target
             **/target/surefire-reports/*-output.txt
             cluster-tests/target/cluster-tests/**/*.log
             cluster-tests/target/chaos

@@ -18,7 +18,7 @@
     <spring-boot.version>4.2.0</spring-boot.version>
     <spring-cloud.version>2026.0.0</spring-cloud.version>
     <!-- Who builds these modules wants all their tests. -->
-    <test.tags>none() | costly | long</test.tags>
+    <test.tags>!timed</test.tags>
     <!-- The versions are those of Spring. -->
     <enforcer.skip>true</enforcer.skip>
   </properties>

@@ -13,7 +13,7 @@
 
   <properties>
     <spring-boot.version>4.2.0</spring-boot.version>
-    <test.tags>long</test.tags>
+    <test.tags>system</test.tags>
   </properties>
 
   <build>

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Marks a test that checks a promised time. It needs a {@link QuietMachine}, so these tests run alone: {@code
- * -Dtest.tags=timed -Dcluster.test.forks=1}. What happens, regardless of when, belongs in another test.
+ * Marks a test that checks a promised time. It needs a {@link QuietMachine}, so these tests run alone. The
+ * test also needs the tag of its level. What happens, regardless of when, belongs in another test.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

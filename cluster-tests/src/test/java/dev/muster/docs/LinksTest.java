@@ -68,7 +68,7 @@ final class LinksTest {
                 .toList();
 
         assertThat(sources)
-                .contains("deploy/monitoring/alerts.yml", ".ci/suites")
+                .contains("deploy/monitoring/alerts.yml", ".ci/run")
                 .allSatisfy(name -> assertThat(PAGE.matcher(Repository.read(Repository.path(name)))
                                 .results()
                                 .map(MatchResult::group))

@@ -4,43 +4,46 @@ package dev.muster.gate;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** The sources of the project. All paths are relative to its top folder. */
+/** The sources of the project. All paths are relative to its top directory. */
 record Checkout(Path root) {
     private static final Set<String> NO_SOURCES = Set.of("target", ".git", ".idea", "node_modules");
-    private static final Pattern NAMED_TEST = Pattern.compile("`(\\w+)#\\w+`");
+    private static final Pattern GUARANTEE = Pattern.compile("(?ms)^(\\d+)\\. .*?(?=^\\S|\\z)");
+    private static final Pattern NAMED_TEST = Pattern.compile("`(\\w+#\\w+)`");
 
-    List<String> files() {
-        List<String> files = new ArrayList<>();
-        try {
-            Files.walkFileTree(root, new SimpleFileVisitor<>() {
-                @Override
-                public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
-                    return !folder.equals(root) && NO_SOURCES.contains(String.valueOf(folder.getFileName()))
-                            ? FileVisitResult.SKIP_SUBTREE
-                            : FileVisitResult.CONTINUE;
+    /** Returns the files whose names match, without those in nested directories of tools and builds. */
+    static List<Path> filesBelow(Path directory, String names) {
+        List<Path> files = new ArrayList<>();
+        try (Stream<Path> entries = Files.isDirectory(directory) ? Files.list(directory) : Stream.of()) {
+            for (Path entry : entries.sorted().toList()) {
+                String name = String.valueOf(entry.getFileName());
+                if (!NO_SOURCES.contains(name)) {
+                    files.addAll(
+                            Files.isRegularFile(entry) && name.matches(names)
+                                    ? List.of(entry)
+                                    : filesBelow(entry, names));
                 }
-
-                @Override
-                public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                    files.add(root.relativize(file).toString());
-                    return FileVisitResult.CONTINUE;
-                }
-            });
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return files.stream().sorted().toList();
+        return files;
+    }
+
+    List<String> files(String names) {
+        return filesBelow(root, names).stream()
+                .map(file -> root.relativize(file).toString())
+                .toList();
     }
 
     /** Reads a file. Bytes that are no UTF-8 are replaced. */
@@ -52,37 +55,47 @@ record Checkout(Path root) {
         }
     }
 
-    /** Returns the folders of all Maven modules below the top one. */
     List<String> modules() {
-        return files().stream()
-                .filter(file -> file.endsWith("/pom.xml"))
-                .map(file -> file.substring(0, file.lastIndexOf('/')))
+        return files("pom\\.xml").stream()
+                .map(file -> file.replaceFirst("/?pom\\.xml$", ""))
                 .toList();
     }
 
-    List<TestClass> testClasses() {
-        return files().stream()
-                .filter(TestClass::isTestSource)
-                .flatMap(file -> TestClass.of(file, read(file)).stream())
+    List<TestCase> tests() {
+        return files(".*\\.java").stream()
+                .filter(TestCase.PATH.asMatchPredicate())
+                .flatMap(file -> TestCase.parse(file, read(file)).stream())
                 .toList();
     }
 
-    /** Returns the simple names of the test classes that the page of the guarantees names. */
-    Set<String> guaranteeTests() {
-        return NAMED_TEST
+    /** Returns the tests that the manual names for each guarantee, as {@code Class#method}. */
+    Map<Integer, Set<String>> guarantees() {
+        Map<Integer, Set<String>> tests = new TreeMap<>();
+        GUARANTEE
                 .matcher(read("docs/guarantees.md"))
                 .results()
-                .map(test -> test.group(1))
-                .collect(Collectors.toSet());
+                .forEach(item -> tests.put(
+                        Integer.valueOf(item.group(1)),
+                        NAMED_TEST
+                                .matcher(item.group())
+                                .results()
+                                .map(test -> test.group(1))
+                                .collect(Collectors.toSet())));
+        return tests;
     }
 
-    /** Returns the suites of {@code .ci/suites}, and one for each planted bug. */
-    List<Suite> suites() {
-        List<Suite> suites = new ArrayList<>(SuiteFile.parse(read(".ci/suites")));
-        List<TestClass> classes = testClasses();
-        files().stream()
-                .filter(file -> file.startsWith("cluster-tests/mutants/") && file.endsWith(".patch"))
-                .forEach(file -> suites.add(SuiteFile.plantedBug(file, read(file), classes)));
-        return suites;
+    /** Returns the names of the mutants, by the area of the test that has to catch them. */
+    Map<Area, List<String>> mutants(List<TestCase> tests) {
+        Map<Area, List<String>> mutants = new TreeMap<>();
+        for (Path patch : filesBelow(root.resolve("cluster-tests/mutants"), ".*\\.patch")) {
+            String named = read(patch.toString()).replaceFirst("(?ms).*?^test: (\\S+).*", ".$1");
+            TestCase test = tests.stream()
+                    .filter(known -> known.id().endsWith(named))
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalArgumentException(patch + " names no existing test"));
+            mutants.computeIfAbsent(test.area(), area -> new ArrayList<>())
+                    .add(String.valueOf(patch.getFileName()).replace(".patch", ""));
+        }
+        return mutants;
     }
 }

@@ -17,7 +17,7 @@ import org.xml.sax.SAXException;
  *
  * @param module the folder of the Maven module
  * @param name the name of the class with its package
- * @param tests the number of tests
+ * @param methods the method of each test case
  * @param failures a line for each test that has failed
  * @param skips a line for each test that was skipped
  * @param hasVerdict whether a checker has found a broken guarantee
@@ -25,7 +25,7 @@ import org.xml.sax.SAXException;
 record ClassResult(
         String module,
         String name,
-        int tests,
+        List<String> methods,
         double seconds,
         List<String> failures,
         List<String> skips,
@@ -48,13 +48,32 @@ record ClassResult(
         return new ClassResult(
                 module,
                 suite.getAttribute("name").replaceFirst("\\$.*", ""),
-                elements(suite, "testcase").size(),
+                elements(suite, "testcase").stream()
+                        .map(test -> test.getAttribute("name").replaceFirst("(?s)\\W.*", ""))
+                        .toList(),
                 Double.parseDouble(suite.getAttribute("time").replace(",", "")),
                 failures.stream().map(ClassResult::describe).toList(),
                 elements(suite, "skipped").stream().map(ClassResult::describe).toList(),
                 failures.stream()
                         .anyMatch(failure ->
                                 VERDICT.matcher(failure.getTextContent()).find()));
+    }
+
+    boolean passed() {
+        return !methods.isEmpty() && failures.isEmpty() && skips.isEmpty();
+    }
+
+    boolean has(TestCase test) {
+        return isClassOf(test) && (test.method().equals(TestCase.ALL) || methods.contains(test.method()));
+    }
+
+    /** A class that fails or is skipped as a whole does not report its methods. */
+    boolean accountsFor(TestCase test) {
+        return has(test) || (isClassOf(test) && !passed());
+    }
+
+    private boolean isClassOf(TestCase test) {
+        return name.equals(test.className()) && module.equals(test.module()) && !methods.isEmpty();
     }
 
     String simpleName() {

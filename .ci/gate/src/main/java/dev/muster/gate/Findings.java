@@ -5,10 +5,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Judges the results of one run of the gate, and describes them. Used by one thread. */
+/** Judges the results of one run, and describes them. Used by one thread. */
 final class Findings {
     /** More failed classes than these are a broken build, and a repetition only takes time. */
     private static final int MAX_REPEATS = 3;
@@ -18,87 +19,118 @@ final class Findings {
     /** A shallow clone cannot build earlier releases. This is the only skip that passes. */
     private static final String NO_HISTORY = "the git history does not have";
 
-    private final Set<String> guaranteeTests;
-    private final List<String> steps = new ArrayList<>();
-    private final List<ClassResult> classes = new ArrayList<>();
-    private final List<String> skipped = new ArrayList<>();
-    private final List<Suite> leftOut = new ArrayList<>();
-    private final List<String> flaky = new ArrayList<>();
-    private final List<String> failures = new ArrayList<>();
-    private int repeats;
-
-    /** Takes the simple names of the classes that test a guarantee. */
-    Findings(Set<String> guaranteeTests) {
-        this.guaranteeTests = guaranteeTests;
+    enum Kind {
+        STEP,
+        CLASS,
+        PASSED,
+        SKIPPED,
+        REPEATED,
+        FLAKY,
+        FAILED,
+        GUARANTEE,
+        COVERAGE
     }
 
-    void step(String name, long seconds, long processorSeconds) {
-        steps.add(String.format(Locale.ROOT, "%5d s %5d s  %s", seconds, processorSeconds, name));
+    private final Map<Integer, Set<String>> guarantees;
+    private final List<String> lines;
+
+    /** Takes the tests of each guarantee as {@code Class#method}, and the {@link #lines} of an interrupted run. */
+    Findings(Map<Integer, Set<String>> guarantees, List<String> lines) {
+        this.guarantees = guarantees;
+        this.lines = new ArrayList<>(lines);
     }
 
-    void fail(String problem) {
-        failures.add(problem);
+    List<String> lines() {
+        return List.copyOf(lines);
     }
 
-    /** Records that a suite was called for and has not run. */
-    void leaveOut(Suite suite) {
-        leftOut.add(suite);
+    void add(Kind kind, String text) {
+        lines.add(kind + " " + text.replaceAll("\\R", " "));
+    }
+
+    void add(Kind kind, double seconds, String name) {
+        add(kind, String.format(Locale.ROOT, "%5.0f s  %s", seconds, name));
+    }
+
+    List<String> all(Kind kind) {
+        return lines.stream()
+                .filter(line -> line.startsWith(kind + " "))
+                .map(line -> line.split(" ", 2)[1])
+                .toList();
     }
 
     /** Judges the classes of a step. {@code repeat} runs a failed class once more, alone. */
     void judge(List<ClassResult> results, Function<ClassResult, List<ClassResult>> repeat) {
-        classes.addAll(results);
         for (ClassResult result : results) {
+            add(Kind.CLASS, result.seconds(), result.name());
             for (String skip : result.skips()) {
-                (skip.contains(NO_HISTORY) ? skipped : failures).add("skipped " + result.name() + "#" + skip);
+                add(skip.contains(NO_HISTORY) ? Kind.SKIPPED : Kind.FAILED, "skipped " + result.name() + "#" + skip);
             }
-            if (!result.failures().isEmpty()) {
-                List<String> lines = passesAlone(result, repeat) ? flaky : failures;
-                result.failures().forEach(failure -> lines.add(result.name() + "#" + failure));
+            if (result.passed()) {
+                result.methods().forEach(method -> add(Kind.PASSED, result.simpleName() + "#" + method));
+            } else if (!result.failures().isEmpty()) {
+                Kind kind = passesAlone(result, repeat) ? Kind.FLAKY : Kind.FAILED;
+                result.failures().forEach(failure -> add(kind, result.name() + "#" + failure));
             }
         }
     }
 
     /** The verdict of a checker and the test of a guarantee are never repeated: a lost write that shows once is a lost write. */
     private boolean passesAlone(ClassResult failed, Function<ClassResult, List<ClassResult>> repeat) {
-        if (failed.hasVerdict() || guaranteeTests.contains(failed.simpleName()) || repeats == MAX_REPEATS) {
+        boolean guards = guarantees.values().stream()
+                .flatMap(Set::stream)
+                .anyMatch(test -> test.startsWith(failed.simpleName() + "#"));
+        if (failed.hasVerdict() || guards || all(Kind.REPEATED).size() == MAX_REPEATS) {
             return false;
         }
-        repeats++;
+        add(Kind.REPEATED, failed.name());
         List<ClassResult> again = repeat.apply(failed);
-        return again.stream().anyMatch(result -> result.tests() > 0)
-                && again.stream()
-                        .allMatch(result ->
-                                result.failures().isEmpty() && result.skips().isEmpty());
+        return !again.isEmpty() && again.stream().allMatch(ClassResult::passed);
+    }
+
+    /** Fails unless a step has run each of its own tests, and none of the others. */
+    void compare(List<TestCase> own, List<TestCase> others, List<ClassResult> results) {
+        own.stream()
+                .filter(test -> results.stream().noneMatch(result -> result.accountsFor(test)))
+                .forEach(test -> add(Kind.FAILED, test.id() + " has not run"));
+        others.stream()
+                .filter(test -> results.stream().anyMatch(result -> result.has(test)))
+                .forEach(test -> add(Kind.FAILED, test.id() + " has run outside of its step '" + test.step() + "'"));
+    }
+
+    /** Fails unless a test of each guarantee has passed. */
+    void requireGuarantees() {
+        Set<String> passed = Set.copyOf(all(Kind.PASSED));
+        guarantees.forEach((number, tests) -> {
+            long count = tests.stream().filter(passed::contains).count();
+            add(
+                    count > 0 ? Kind.GUARANTEE : Kind.FAILED,
+                    "guarantee " + number + ": " + count + " of its " + tests.size() + " tests ran and passed");
+        });
     }
 
     boolean passed() {
-        return failures.isEmpty();
+        return all(Kind.FAILED).isEmpty();
     }
 
-    String summary(long seconds) {
-        List<String> slowest = classes.stream()
-                .sorted(Comparator.comparingDouble(ClassResult::seconds).reversed())
-                .limit(SLOWEST_CLASSES)
-                .map(result -> String.format(Locale.ROOT, "%5.0f s  %s", result.seconds(), result.name()))
-                .toList();
-        return section("Slowest classes", slowest)
-                + section("Steps, with their time and processor time", steps)
-                + section("Skipped for lack of the git history", skipped)
-                + section("FLAKY: failed, and passed alone. Each is a defect to repair", flaky)
-                + describeLeftOut(leftOut)
-                + section("FAILED", failures)
-                + "\nci: " + (passed() ? "passed" : "FAILED") + " in " + seconds + " s, with "
-                + classes.stream().mapToInt(ClassResult::tests).sum() + " tests"
-                + (leftOut.isEmpty() ? "" : "; INCOMPLETE, suites not run: " + leftOut.size()) + "\n";
-    }
-
-    static String describeLeftOut(List<Suite> suites) {
+    String summary() {
+        long seconds = all(Kind.STEP).stream()
+                .mapToLong(step -> Long.parseLong(step.strip().split(" ", 2)[0]))
+                .sum();
         return section(
-                "Called for by the change, but not run; these commands run them",
-                suites.stream()
-                        .map(suite -> suite.invocation() + "    # about " + (suite.seconds() + 59) / 60 + " min")
-                        .toList());
+                        "Slowest classes",
+                        all(Kind.CLASS).stream()
+                                .sorted(Comparator.reverseOrder())
+                                .limit(SLOWEST_CLASSES)
+                                .toList())
+                + section("Steps", all(Kind.STEP))
+                + section("Guarantees", all(Kind.GUARANTEE))
+                + section("Coverage of lines and branches", all(Kind.COVERAGE))
+                + section("Skipped for lack of the git history", all(Kind.SKIPPED))
+                + section("FLAKY: failed, and passed alone. Each is a defect to repair", all(Kind.FLAKY))
+                + section("FAILED", all(Kind.FAILED))
+                + "\nci: " + (passed() ? "passed" : "FAILED") + " in " + seconds + " s, with "
+                + all(Kind.PASSED).size() + " passed tests\n";
     }
 
     private static String section(String title, List<String> lines) {

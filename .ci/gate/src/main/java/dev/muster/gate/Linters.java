@@ -18,10 +18,17 @@ record Linters(Checkout checkout, Shell shell) {
     private static final String TYPE_CHECK = "tsc --noEmit --pretty false --strict --allowJs --checkJs --skipLibCheck"
             + " --target es2022 --module preserve --types node --typeRoots";
 
+    /** Prints the complaints, and returns whether there are none. */
+    boolean pass() {
+        List<String> complaints = complaints();
+        complaints.forEach(System.out::println);
+        return complaints.isEmpty();
+    }
+
     /** Returns the complaints about all files that are not exempt, one text for each tool. */
     List<String> complaints() {
         Set<String> exempt = checkout.read(EXEMPT).lines().collect(Collectors.toSet());
-        List<String> files = only(checkout.files(), file -> !exempt.contains(file));
+        List<String> files = only(checkout.files(".*"), file -> !exempt.contains(file));
         List<String> python = only(files, file -> file.endsWith(".py"));
         List<String> script = only(files, file -> file.matches(".*\\.[cm]?[jt]s"));
         List<String> complaints = new ArrayList<>();
@@ -36,7 +43,7 @@ record Linters(Checkout checkout, Shell shell) {
 
     private void check(List<String> complaints, String tool, List<String> files) {
         if (!files.isEmpty()) {
-            Shell.Output output = run(tool, files);
+            Shell.Output output = shell.output(tool, files);
             if (output.code() != 0) {
                 complaints.add(tool + ":\n" + output.text());
             }
@@ -50,18 +57,13 @@ record Linters(Checkout checkout, Shell shell) {
         }
         List<String> arguments = new ArrayList<>(List.of(shell.variables().get("NODE_PATH") + "/@types"));
         arguments.addAll(files);
-        Shell.Output output = run(TYPE_CHECK, arguments);
+        Shell.Output output = shell.output(TYPE_CHECK, arguments);
         List<String> errors = only(output.text().lines().toList(), line -> !line.startsWith(" "));
         List<String> ours =
                 only(errors, line -> !exempt.contains(TYPE_ERROR.matcher(line).replaceFirst("$1")));
         if (output.code() != 0 && (errors.isEmpty() || !ours.isEmpty())) {
             complaints.add("tsc:\n" + String.join("\n", ours));
         }
-    }
-
-    /** With env, the tool is looked up in the path of the shell, not in that of this process. */
-    private Shell.Output run(String tool, List<String> arguments) {
-        return shell.output(Words.of("env " + tool, arguments));
     }
 
     private boolean isShell(String file) {

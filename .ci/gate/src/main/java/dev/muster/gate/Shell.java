@@ -3,22 +3,26 @@ package dev.muster.gate;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
- * Runs programs in a folder.
+ * Runs command lines in a directory.
  *
  * @param variables added to the environment
+ * @param deadline the {@link System#nanoTime} at which a command is killed, and has failed
  */
-record Shell(Path folder, Map<String, String> variables) {
-    private static final int TICKS_PER_SECOND = 100;
+record Shell(Path directory, Map<String, String> variables, long deadline) {
+    /** The exit codes after SIGHUP, SIGINT and SIGTERM. */
+    private static final Set<Integer> INTERRUPTED = Set.of(129, 130, 143);
+
+    private static volatile boolean stopping;
 
     /** The exit code of a program, and what it has printed on both outputs. */
     record Output(int code, String text) {}
@@ -26,60 +30,58 @@ record Shell(Path folder, Map<String, String> variables) {
     Shell with(Map<String, String> more) {
         Map<String, String> all = new HashMap<>(variables);
         all.putAll(more);
-        return new Shell(folder, all);
+        return new Shell(directory, all, deadline);
     }
 
-    /** Runs a program that prints to the terminal. Returns whether it has ended with 0 within the limit. */
-    boolean succeeds(List<String> command, Duration limit) {
-        System.out.println("$ " + String.join(" ", command));
-        return succeeds(start(command), limit);
+    /** Starts a command that prints to the terminal. The shell does not interpret the arguments. */
+    Process start(String command, List<String> arguments) {
+        System.out.println("$ " + command + " " + String.join(" ", arguments));
+        return start(builder(command, arguments).inheritIO());
     }
 
-    Process start(List<String> command) {
-        return start(builder(command).inheritIO());
+    boolean succeeds(String command, List<String> arguments) {
+        return succeeds(start(command, arguments));
     }
 
-    /** Waits for a program. At the limit, ends it with all programs that it has started. */
-    static boolean succeeds(Process process, Duration limit) {
-        try {
-            if (process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-                return process.exitValue() == 0;
-            }
-            System.out.println("ci: no end within " + limit.toSeconds() + " s");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    /** Waits for a command. An interrupted command has neither passed nor failed, so it cancels the run. */
+    boolean succeeds(Process process) {
+        process.onExit()
+                .completeOnTimeout(process, deadline - System.nanoTime(), TimeUnit.NANOSECONDS)
+                .join();
+        if (process.isAlive()) {
+            List<ProcessHandle> started = process.descendants().toList();
+            process.destroyForcibly();
+            started.forEach(ProcessHandle::destroyForcibly);
+            throw new CancellationException("the time limit of the run is reached");
+        } else if (stopping || INTERRUPTED.contains(process.exitValue())) {
+            throw new CancellationException("the run was interrupted");
         }
-        List<ProcessHandle> started = process.descendants().toList();
-        process.destroyForcibly();
-        started.forEach(ProcessHandle::destroyForcibly);
-        return false;
+        return process.exitValue() == 0;
     }
 
-    Output output(List<String> command) {
-        Process process = start(builder(command).redirectErrorStream(true));
-        try {
-            String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return new Output(process.onExit().join().exitValue(), text);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    Output output(String command, List<String> arguments) {
+        Process process = start(builder(command, arguments).redirectErrorStream(true));
+        String text = process.inputReader().lines().collect(Collectors.joining("\n"));
+        return new Output(succeeds(process) ? 0 : process.exitValue(), text);
     }
 
-    /** Returns the processor time of all programs that have ended. The fields are cutime and cstime of proc(5). */
-    static long processorSeconds() {
-        try {
-            String stat = Files.readString(Path.of("/proc/self/stat"));
-            String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-            return (Long.parseLong(fields[13]) + Long.parseLong(fields[14])) / TICKS_PER_SECOND;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    /** Stops all commands, because this program exits. */
+    static void stopAll() {
+        stopping = true;
+        ProcessHandle.current().descendants().forEach(ProcessHandle::destroy);
     }
 
-    private ProcessBuilder builder(List<String> command) {
-        ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
+    static void delete(Path directory) {
+        start(new ProcessBuilder("rm", "-rf", directory.toString()).inheritIO())
+                .onExit()
+                .join();
+    }
+
+    private ProcessBuilder builder(String command, List<String> arguments) {
+        ProcessBuilder builder = new ProcessBuilder("sh", "-c", "exec " + command + " \"$@\"", "ci");
+        builder.command().addAll(arguments);
         builder.environment().putAll(variables);
-        return builder;
+        return builder.directory(directory.toFile());
     }
 
     private static Process start(ProcessBuilder builder) {

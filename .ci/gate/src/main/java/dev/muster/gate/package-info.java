@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The program behind {@code .ci/run}. {@link dev.muster.gate.Gate} has the order of the steps. It uses only the JDK, because it
- * is compiled before Maven has run.
- */
+/** The program behind {@code .ci/run}. {@link dev.muster.gate.Gate} has the order of the steps. */
 @NullMarked
 package dev.muster.gate;
 

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class FindingsTest {
     private static final String FAILURE = "<failure message='too late'>java.lang.AssertionError: too late</failure>";
 
-    private Findings findings = new Findings(Set.of("LeaseTest"));
+    private Findings findings = new Findings(Map.of(1, Set.of("LeaseTest#ends")), List.of());
     private final List<String> repeated = new ArrayList<>();
 
     @TempDir
@@ -27,7 +28,7 @@ final class FindingsTest {
         judge(List.of(result(FAILURE)), List.of(result("")));
 
         assertThat(findings.passed()).isTrue();
-        assertThat(findings.summary(9)).containsPattern("FLAKY.*\n  a.LockTest#isFair: too late\n");
+        assertThat(findings.summary()).containsPattern("FLAKY.*\n  a.LockTest#isFair: too late\n");
     }
 
     @Test
@@ -35,8 +36,8 @@ final class FindingsTest {
         judge(List.of(result(FAILURE)), List.of(result(FAILURE)));
 
         assertThat(repeated).containsExactly("a.LockTest");
-        assertThat(findings.summary(9))
-                .endsWith("FAILED:\n  a.LockTest#isFair: too late\n\nci: FAILED in 9 s, with 1 tests\n");
+        assertThat(findings.summary())
+                .endsWith("FAILED:\n  a.LockTest#isFair: too late\n\nci: FAILED in 0 s, with 0 passed tests\n");
     }
 
     @Test
@@ -58,7 +59,7 @@ final class FindingsTest {
 
     @Test
     void testOfAGuaranteeIsNeverRepeated() throws IOException {
-        findings = new Findings(Set.of("LockTest"));
+        findings = new Findings(Map.of(1, Set.of("LockTest#ends")), List.of());
         judge(List.of(result(FAILURE)), List.of(result("")));
 
         assertThat(repeated).isEmpty();
@@ -66,15 +67,23 @@ final class FindingsTest {
     }
 
     @Test
-    void summaryEndsWithTheCommandOfEachSuiteThatWasLeftOut() {
-        SuiteFile.parse("[disks]\nseconds = 61\npaths = a\ntests = A\n").forEach(findings::leaveOut);
+    void eachGuaranteeNeedsAPassedTest() throws IOException {
+        findings = new Findings(Map.of(1, Set.of("LockTest#isFair"), 2, Set.of("LockTest#ends")), List.of());
+        judge(List.of(result("")), List.of());
+        findings.requireGuarantees();
 
-        assertThat(findings.summary(9)).endsWith("""
-                but not run; these commands run them:
-                  .ci/run --suite disks    # about 2 min
+        assertThat(findings.all(Findings.Kind.FAILED)).containsExactly("guarantee 2: 0 of its 1 tests ran and passed");
+    }
 
-                ci: passed in 9 s, with 0 tests; INCOMPLETE, suites not run: 1
-                """);
+    @Test
+    void stepHasToRunExactlyItsOwnTests() throws IOException {
+        TestCase fair = new TestCase(Level.SYSTEM, Area.SERVER, "m", "a.LockTest", "isFair", false);
+        TestCase ends = new TestCase(Level.UNIT, Area.SERVER, "m", "a.LockTest", "ends", false);
+        findings.compare(List.of(fair), List.of(ends), List.of(result("")));
+        assertThat(findings.passed()).isTrue();
+
+        findings.compare(List.of(ends), List.of(fair), List.of(result("")));
+        assertThat(findings.summary()).contains("#ends has not run", "#isFair has run outside of its step");
     }
 
     @Test
@@ -89,10 +98,10 @@ final class FindingsTest {
     void skipFailsTheGateUnlessTheHistoryIsMissing() throws IOException {
         judge(List.of(result("<skipped>the git history does not have the release</skipped>")), List.of());
         assertThat(findings.passed()).isTrue();
-        assertThat(findings.summary(9)).containsPattern("Skipped for lack.*\n  skipped a.LockTest#isFair");
+        assertThat(findings.summary()).containsPattern("Skipped for lack.*\n  skipped a.LockTest#isFair");
 
         judge(List.of(result("<skipped message='the machine is busy'/>")), List.of());
-        assertThat(findings.summary(9)).contains("FAILED:\n  skipped a.LockTest#isFair: the machine is busy");
+        assertThat(findings.summary()).contains("FAILED:\n  skipped a.LockTest#isFair: the machine is busy");
     }
 
     private void judge(List<ClassResult> first, List<ClassResult> second) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -63,9 +64,12 @@ final class LintersTest {
     }
 
     private List<String> complaints() throws IOException {
-        Shell shell = new Shell(folder, Map.of("NODE_PATH", System.getenv().getOrDefault("NODE_PATH", "")));
+        Shell shell = new Shell(
+                folder,
+                Map.of("NODE_PATH", System.getenv().getOrDefault("NODE_PATH", "")),
+                System.nanoTime() + Duration.ofMinutes(5).toNanos());
         assumeTrue(
-                shell.output(List.of("which", "shellcheck", "actionlint", "ruff", "mypy", "eslint", "tsc"))
+                shell.output("which shellcheck actionlint ruff mypy eslint tsc", List.of())
                                 .code()
                         == 0,
                 "the linters are not on the path; .ci/install installs them");

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Drives the clients for Java, Python and Node.js side by side through each fault. One of their endpoints is always dead. */
 @ClusterTest(embedded = true, nodes = 1)
-@Tag("nightly")
+@Tag("system")
 @Tag("timed")
 final class ScenariosTest {
     private static final String ALL = "java,nodejs,python";
@@ -71,6 +71,7 @@ final class ScenariosTest {
     @Test
     @ClusterTest(badNetwork = true)
     @Timeout(300)
+    @Tag("nightly")
     void oneNodeThatIsSilentCutOffOrKilledCostsNoLeaseAndNoLock() {
         Drivers clients = startRegistered(Map.of());
         lock(clients, 10);
@@ -105,6 +106,7 @@ final class ScenariosTest {
 
     @Test
     @ClusterTest(embedded = true)
+    @Tag("nightly")
     void allNodesAreDownForAMinute() {
         Drivers clients = startRegistered(Map.of());
         lock(clients, 10);
@@ -124,6 +126,7 @@ final class ScenariosTest {
     }
 
     @Test
+    @Tag("nightly")
     void clientsFollowARestoreAndNeverReturnToTheReplacedCluster() {
         Path withoutInstances = cluster.backUp("empty.backup");
         TestCluster restored = cluster.closedWithCluster(TestCluster.named("restored-languages")
@@ -154,6 +157,7 @@ final class ScenariosTest {
     /** The leases of the backup can still be renewed, but their numbers prove nothing in the new epoch. */
     @Test
     @ClusterTest(embedded = true)
+    @Tag("nightly")
     void instancesOfARestoredBackupGetNewLeases() {
         Drivers clients = startRegistered(Map.of());
         List<Long> before = leases(operator);
@@ -274,6 +278,7 @@ final class ScenariosTest {
 
     @Test
     @ClusterTest(embedded = true, nodes = 1, tls = ClusterTest.Tls.REQUIRED)
+    @Tag("nightly")
     void unknownAuthorityIsRefusedUntilItsFileHasChanged() throws IOException {
         TlsFiles tls = cluster.tls().orElseThrow();
         Path certificate = tls.certificate().orElseThrow();
@@ -288,6 +293,7 @@ final class ScenariosTest {
 
     @Test
     @ClusterTest(embedded = true, nodes = 1, settings = "limit.requests=10")
+    @Tag("nightly")
     void rateLimitOnlySlowsCallsDown() {
         Drivers clients = startRegistered(Map.of());
         List<Long> numbers = new ArrayList<>();
