@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * Mixes all consumers of memory at three nodes of 256 MB, whose quota is full and whose past is full of losses. A seed
  * decides the kinds, sizes and nodes of the callers, but not how their calls interleave.
  */
-@Tag("system")
+@Tag("nightly")
 @Tag("timed")
 final class MixedLoadTest {
     private static final Logger LOG = LoggerFactory.getLogger(MixedLoadTest.class);
