@@ -32,8 +32,9 @@ final class SiteFormats {
             "{sites: [{name: east, endpoints: ['e1:7440', 'e2:7440'], services: [orders, 'shop/*'],"
                     + " token-file: token, cacert: ca.pem, cert: mirror.pem, key: mirror-key.pem}],"
                     + " failover: {'*': {below: 2}, shop/search: always}, return-after: 10s, stale: 10m}";
-    private static final String MINIMAL_PODS = "sites: [{name: pods, kubernetes: 'https://k1:6443', services: ['shop/*'],"
-            + " cacert: ca.pem, cert: mirror.pem, key: mirror-key.pem}]";
+    private static final String MINIMAL_PODS =
+            "sites: [{name: pods, kubernetes: 'https://k1:6443', services: ['shop/*'],"
+                    + " cacert: ca.pem, cert: mirror.pem, key: mirror-key.pem}]";
     private static final String EVERY_KEY_OF_PODS =
             MINIMAL_PODS.replace("}]", ", token-file: token, labels: muster=yes, family: ipv6, stale: 2h}]");
 

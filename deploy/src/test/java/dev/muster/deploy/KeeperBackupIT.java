@@ -174,8 +174,8 @@ final class KeeperBackupIT {
         List<String> command = new ArrayList<>(List.of(LAUNCHER));
         command.addAll(List.of(arguments));
         Result result = Script.run(folder, environment, command.toArray(String[]::new));
-            assertThat(result.code()).as(result.text()).isZero();
-            return result.text();
+        assertThat(result.code()).as(result.text()).isZero();
+        return result.text();
     }
 
     private static List<String> names(Path backups) throws IOException {

@@ -110,7 +110,7 @@ final class KeptClusterIT {
     /** Returns the last lines that the keeper and the nodes have logged. */
     private String logs() {
         return Script.run(folder, Map.of(), "tail", "-n", "15", "keeper/keeper.log", "n1/log", "n2/log", "n3/log")
-                    .text();
+                .text();
     }
 
     private List<Long> pids() {

@@ -90,7 +90,12 @@ final class Chaos {
         } else if (seconds == null && Scale.isFull()) {
             run(cluster, Nemesis.of(cluster), fullTime, seed());
         } else {
-            run(cluster, Nemesis.of(cluster), 1, Duration.ofSeconds(seconds == null ? NORMAL_SECONDS : seconds), seed());
+            run(
+                    cluster,
+                    Nemesis.of(cluster),
+                    1,
+                    Duration.ofSeconds(seconds == null ? NORMAL_SECONDS : seconds),
+                    seed());
         }
     }
 

@@ -13,7 +13,8 @@ final class SeedRunnerTest {
 
     @Test
     void reportsTheLowestSeedThatFails() {
-        SeedRunner runner = SeedRunner.fixed("some.seed", seed -> assertThat(seed).isLessThan(27));
+        SeedRunner runner =
+                SeedRunner.fixed("some.seed", seed -> assertThat(seed).isLessThan(27));
         assertThatThrownBy(() -> runner.parallel().run(50))
                 .isInstanceOf(Verdict.class)
                 .hasMessageContaining("-Dsome.seed=27:");
