@@ -116,8 +116,9 @@
     <test.tags>none()</test.tags>
     <!-- The output of tests goes to files, unless tests are selected. FailureNotice names the file of a failed test. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
-    <!-- Set by the profile "coverage", and by ".ci/run release". -->
-    <coverage.agent/>
+    <!-- ".ci/run release" sets the first, and the profile "coverage" the second. Surefire ignores -D for the second. -->
+    <test.agent/>
+    <coverage.agent>${test.agent}</coverage.agent>
     <!-- Classes of cluster tests at a time. -->
     <cluster.test.forks>2</cluster.test.forks>
     <!-- Whether the JVMs that cluster tests start get a ClassArchive. The tests without a tag start too few for that. -->

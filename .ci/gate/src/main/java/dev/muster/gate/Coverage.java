@@ -25,7 +25,7 @@ record Coverage(Checkout checkout, Path directory) {
 
     /** Returns the Maven option that gives the agent to the test JVMs of a step. They pass it on to their child JVMs. */
     String option(Path agent, String step) {
-        return "-Dcoverage.agent=\"-javaagent:" + agent + "=destfile="
+        return "-Dtest.agent=\"-javaagent:" + agent + "=destfile="
                 + directory.resolve(step.replace(' ', '-') + ".exec")
                 + ",includes=dev.muster.*,excludes=*.v1.*:*.v3.*:*.shaded.*\"";
     }
