@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The current release opens the data of an earlier release and shows everything that the earlier release showed. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
-@Tag("integration")
+@Tag("system")
 final class RecordedDataTest {
     private static final Duration LONGEST_START = Duration.ofMinutes(3);
     /** Fields that change with time. */

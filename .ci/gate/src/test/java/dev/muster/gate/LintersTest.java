@@ -31,7 +31,7 @@ final class LintersTest {
     }
 
     @Test
-    @Tag("integration")
+    @Tag("system")
     void eachToolFindsTheFaultsOfItsLanguage() throws IOException {
         write("bin/start", BAD_SHELL);
         write(".github/workflows/a.yml", "on: push\njobs:\n  a:\n    steps:\n      - run: make\n");
@@ -51,7 +51,7 @@ final class LintersTest {
     }
 
     @Test
-    @Tag("integration")
+    @Tag("system")
     void testsNeedNoTypesAndExemptFilesNothing() throws IOException {
         write("old.sh", BAD_SHELL);
         write("old.js", "export function twice(x) { const y = 1; return 2 * x; }\n");

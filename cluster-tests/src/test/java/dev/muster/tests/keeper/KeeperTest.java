@@ -91,7 +91,7 @@ final class KeeperTest {
     }
 
     @Test
-    @Tag("integration")
+    @Tag("system")
     void nextKeeperAdoptsTheUnitOfAKilledKeeperWithoutAGap(TestCluster cluster) {
         Child keeper = keeper(cluster);
         MusterClient client = cluster.client();
@@ -122,7 +122,7 @@ final class KeeperTest {
     }
 
     @Test
-    @Tag("integration")
+    @Tag("system")
     void serviceKilledDuringAnOutageIsRestartedAndReportedOnce(TestCluster cluster) throws IOException {
         Child keeper = keeper(cluster);
         awaitListed(cluster.client());
@@ -156,7 +156,7 @@ final class KeeperTest {
     }
 
     @Test
-    @Tag("integration")
+    @Tag("system")
     void serviceWithoutMemoryIsReplacedWithMoreMemoryWithoutAGap(TestCluster cluster) throws Exception {
         host.manifest("kept", """
                 argv: [%s, '${port.http}']
@@ -200,7 +200,7 @@ final class KeeperTest {
     }
 
     @Test
-    @Tag("integration")
+    @Tag("system")
     void explainReportsAnExhaustedRestartBudget(TestCluster cluster) {
         host.manifest("kept", """
                 argv: [/bin/false]
@@ -226,7 +226,7 @@ final class KeeperTest {
     }
 
     @Test
-    @Tag("integration")
+    @Tag("system")
     void explanationNamesTheProbeThatFails(TestCluster cluster, @TempDir Path folder) throws IOException {
         Path door = Files.createFile(folder.resolve("door"));
         host.manifest("kept", """

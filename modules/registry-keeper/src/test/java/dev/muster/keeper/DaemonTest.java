@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
-@Tag("integration")
+@Tag("system")
 final class DaemonTest {
     private TestHost host;
     private long unit;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The commands for all units of a host, with real processes and without a registry. */
-@Tag("integration")
+@Tag("system")
 @Timeout(180)
 final class RolloutTest {
     private static final String APPLY = "{'do': 'apply'}";

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  * Random commands on random sites. {@link Site} fails if a step takes the majority, names a host that did not answer, or mixes
  * clusters.
  */
-@Tag("integration")
+@Tag("system")
 final class RandomPlansTest {
     private static final int SEEDS = 200;
     private static final int COMMANDS = 6;

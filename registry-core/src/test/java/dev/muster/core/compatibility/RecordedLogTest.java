@@ -34,7 +34,7 @@ final class RecordedLogTest {
         return tests(COSTLY.negate());
     }
 
-    @Tag("integration")
+    @Tag("system")
     @TestFactory
     Stream<DynamicTest> costlyLogGivesTheSameResultsEventsAndStates() throws IOException {
         return tests(COSTLY);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 /** Checkers under the faults that seeds choose: of nodes, of the whole cluster, of checkers and of targets. */
 final class CheckerSeedsTest {
     @Test
-    @Tag("integration")
+    @Tag("system")
     @Timeout(value = 12, unit = TimeUnit.HOURS)
     void manySeedsPass() {
         Simulations.of(scheduler -> {

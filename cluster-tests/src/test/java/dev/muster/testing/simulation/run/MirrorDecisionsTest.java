@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One case for each decision of {@code muster mirror}, in virtual time. */
-@Tag("integration")
+@Tag("system")
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SAME_THREAD)
 final class MirrorDecisionsTest {
     private static final String ORDERS = "default/orders";

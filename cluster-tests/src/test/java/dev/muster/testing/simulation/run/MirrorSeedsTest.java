@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 /** Three sites that mirror each other, under the faults that seeds choose: of nodes, links and mirrors, restores, and changed copies. */
 final class MirrorSeedsTest {
     @Test
-    @Tag("integration")
+    @Tag("system")
     @Timeout(value = 12, unit = TimeUnit.HOURS)
     void manySeedsPass() {
         Simulations.of(scheduler -> {

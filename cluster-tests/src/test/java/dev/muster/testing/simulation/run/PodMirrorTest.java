@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What mirrors do with the pods of two clusters of Kubernetes under faults, in virtual time. */
-@Tag("integration")
+@Tag("system")
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SAME_THREAD)
 final class PodMirrorTest {
     private static final String JOINED = "default/search";

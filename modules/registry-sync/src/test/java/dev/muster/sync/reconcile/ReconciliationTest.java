@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs against a real registry, with other writers and faults between the batches. */
-@Tag("integration")
+@Tag("system")
 final class ReconciliationTest {
     private static final MusterTestServer SERVER = MusterTestServer.start();
     private static final MusterClient CLIENT = MusterClient.builder()
