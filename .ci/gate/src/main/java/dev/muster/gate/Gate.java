@@ -162,8 +162,7 @@ public final class Gate {
     private boolean check() {
         String maven = "./mvnw --quiet -Papplications,benchmarks ";
         String checks = "-Pchecks --fail-at-end -DskipTests -Dassembly.skipAssembly -Dcyclonedx.skip clean package";
-        boolean passed = plain.with(
-                        Map.of("JAVA_HOME", System.getProperty("gate.jdk25"), "MAVEN_OPTS", "-Xms3g -Xmx3g"))
+        boolean passed = plain.with(Map.of("JAVA_HOME", System.getProperty("gate.jdk25")))
                 .succeeds(maven + checks, List.of());
         return plain.succeeds(maven + "clean", List.of()) && passed;
     }
