@@ -61,7 +61,7 @@ record TestCase(Level level, Area area, String module, String className, String 
 
     /** The step of a run that has this test. */
     String step() {
-        String part = Task.owning(module).map(Task::name).orElse(module.substring(module.lastIndexOf('/') + 1));
+        String part = Task.owning(module).map(Task::name).orElse(module.replace('/', '-'));
         return level + " " + area + " " + part + (timed ? " timed" : "");
     }
 
