@@ -65,7 +65,8 @@ final class MemoryQuotaTest {
             await().untilAsserted(() -> assertThat(muster(cluster, "status").err())
                     .containsPattern("warning: n\\d: the memory quota is (99|100) % full .* default/large"));
 
-            client.writeAll(IntStream.range(0, 10)
+            // Removes more than it adds, because the stored refusals may have taken the use above the quota.
+            client.writeAll(IntStream.range(0, 20)
                     .mapToObj(i -> (Change) Change.deregister(instance(i).key()))
                     .toList());
             client.writeAll(registrations(100));
