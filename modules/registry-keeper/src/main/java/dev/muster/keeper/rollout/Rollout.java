@@ -4,6 +4,13 @@ package dev.muster.keeper.rollout;
 import dev.muster.config.FileProblem;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Manifests;
+import dev.muster.keeper.rollout.RolloutStep.Deploying;
+import dev.muster.keeper.rollout.RolloutStep.Done;
+import dev.muster.keeper.rollout.RolloutStep.Failed;
+import dev.muster.keeper.rollout.RolloutStep.Guarded;
+import dev.muster.keeper.rollout.RolloutStep.Pending;
+import dev.muster.keeper.rollout.RolloutStep.Removing;
+import dev.muster.keeper.rollout.RolloutStep.Renaming;
 import dev.muster.keeper.unit.DeploymentOptions;
 import dev.muster.keeper.unit.Publication;
 import dev.muster.keeper.unit.Unit;
@@ -17,7 +24,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,17 +60,11 @@ public final class Rollout {
     private final DeployedUnits deployed = new DeployedUnits();
 
     private Optional<String> setback = Optional.empty();
-    private Optional<StopGuard> guard = Optional.empty();
+    private RolloutStep step = new Pending();
     private boolean isForced;
     private boolean isCancelled;
     private Instant since;
-    private Optional<Unit> changing = Optional.empty();
-    private Optional<String> failure = Optional.empty();
-    private List<String> log = List.of();
-    private Optional<String> logHint = Optional.empty();
-
-    /** The former manifest of the present unit, while the registry decides on its new id. */
-    private Optional<Manifest> beforeRename = Optional.empty();
+    
 
     /** Begins a rollout. No other one, and no deployment, may be running. */
     public Rollout(HostUnits units, Manifests defined, Plan plan, boolean isForced, Instant now) {
@@ -88,9 +89,9 @@ public final class Rollout {
 
     public State state() {
         if (isOver()) {
-            return failure.isPresent() ? State.FAILED : State.DONE;
+            return step instanceof Failed ? State.FAILED : State.DONE;
         }
-        return changing.filter(Rollout::isStalled).isPresent() && !isForced ? State.STALLED : State.RUNNING;
+        return changing().filter(Rollout::isStalled).isPresent() && !isForced ? State.STALLED : State.RUNNING;
     }
 
     public static boolean isStalled(Unit unit) {
@@ -109,17 +110,17 @@ public final class Rollout {
     }
 
     public Optional<String> failure() {
-        return failure;
+        return step instanceof Failed failed ? Optional.of(failed.reason()) : Optional.empty();
     }
 
     /** The last lines of the program that has failed. */
     public List<String> log() {
-        return log;
+        return step instanceof Failed failed ? failed.log() : List.of();
     }
 
     /** Says where its other lines are. */
     public Optional<String> logHint() {
-        return logHint;
+        return step instanceof Failed failed ? failed.logHint() : Optional.empty();
     }
 
     public void force() {
@@ -142,86 +143,115 @@ public final class Rollout {
             return;
         }
         try {
-            watchDeployed();
-            if (!isForced && !isCancelled && setback.isEmpty()) {
-                guard.ifPresent(StopGuard::watch);
-            }
-            while (!isOver()
-                    && (changing.isPresent() ? hasFinished(changing.get()) : begin(remaining.getFirst(), now))) {
-                if (remaining.removeFirst().target().isPresent()) {
-                    displaced.clear();
-                }
-                guard = Optional.empty();
-                changing = Optional.empty();
-                since = now;
-            }
-            if (isOver()) {
-                failure = failure.or(() -> setback);
-                deployed.clear();
-            }
+            watchOtherUnits();
+            RolloutStep next;
+            do {
+                next = advance(now);
+                enter(next, now);
+            } while (next instanceof Done && !isOver());
         } catch (IOException e) {
-            fail(FileProblem.text(e));
+            enter(new Failed(FileProblem.text(e)), now);
         } catch (RuntimeException e) {
             LOG.error("cannot continue a rollout; please report this", e);
-            fail("a defect of the keeper; see its log and 'muster keeper ps'");
+            enter(new Failed("a defect of the keeper; see its log and 'muster keeper ps'"), now);
         }
     }
 
-    /** Here and below, the result says whether the change is complete. */
-    private boolean begin(PlannedChange planned, Instant now) throws IOException {
-        if (beforeRename.isPresent()) {
-            return isRenamed(units.find(planned.unit()).orElseThrow(), now);
+    private void enter(RolloutStep next, Instant now) {
+        step = next;
+        if (next instanceof Failed failed) {
+            fail(failed);
+        } else if (next instanceof Done) {
+            PlannedChange completed = remaining.removeFirst();
+            if (completed.target().isPresent()) {
+                displaced.clear();
+            }
+            since = now;
+            step = isOver() ? setback.<RolloutStep>map(Failed::new).orElse(next) : new Pending();
         }
-        if (isCancelled && planned.verb() != PlannedChange.Verb.KEEP) {
-            return fail("cancelled by an operator");
+        if (isOver()) {
+            deployed.clear();
         }
-        if (planned.verb() != PlannedChange.Verb.KEEP && !haveLasted(now)) {
-            return false;
+    }
+
+    /** Acts on the present step. Here and below, the result is the next step, or the same one. */
+    private RolloutStep advance(Instant now) throws IOException {
+        if (step instanceof Deploying deploying) {
+            return awaitDeployment(deploying);
         }
+        if (step instanceof Removing removing) {
+            return isBeingRemoved(removing.unit()) ? step : done("removed");
+        }
+        if (step instanceof Renaming renaming) {
+            return awaitRename(renaming.former(), now);
+        }
+        PlannedChange planned = remaining.getFirst();
+        return planned.verb() == PlannedChange.Verb.KEEP ? begin(planned, now) : beginAfterEarlierUnits(planned, now);
+    }
+
+    private RolloutStep beginAfterEarlierUnits(PlannedChange planned, Instant now) throws IOException {
+        if (isCancelled) {
+            return new Failed("cancelled by an operator");
+        }
+        Optional<Unit> unready = deployed.firstUnready();
+        Optional<String> reason = setback.or(() -> unready.filter(
+                        unit -> now.isAfter(since.plus(unit.manifest().start())))
+                .map(unit -> "the new process of " + unit.unit() + " has not stayed ready"));
+        if (reason.isPresent()) {
+            return new Failed("not changed, because " + reason.get());
+        }
+        if (unready.isPresent()) {
+            say("waiting for " + unready.get().unit() + " to be ready again");
+            return step;
+        }
+        return begin(planned, now);
+    }
+
+    private RolloutStep begin(PlannedChange planned, Instant now) throws IOException {
         if (planned.target().isEmpty()) {
-            return remove(planned.unit(), now);
+            Optional<Unit> found = units.recover(planned.unit());
+            return found.isPresent()
+                    ? guard(found.get(), Optional.empty(), now, guard -> remove(found.get()))
+                    : new Failed(units.invalid().getOrDefault(planned.unit(), "its state is unknown"));
         }
         Target target = planned.target().get();
         if (units.leftovers().contains(planned.unit())) {
             units.adopt(target.manifest());
         }
         Optional<Unit> unit = units.find(planned.unit());
-        if (unit.isEmpty()) {
-            return start(target.manifest(), now);
-        }
-        if (unit.get().manifest().hasProcess() != target.manifest().hasProcess()) {
-            return fail("it is supervised again, and argv is added or removed; repeat the command");
+        return unit.isPresent() ? change(unit.get(), target, now) : start(target.manifest(), now);
+    }
+
+    private RolloutStep change(Unit unit, Target target, Instant now) throws IOException {
+        Manifest former = unit.manifest();
+        Manifest next = target.manifest();
+        if (former.hasProcess() != next.hasProcess()) {
+            return new Failed("it is supervised again, and argv is added or removed; repeat the command");
         }
         // An operator may have stopped or started the unit since the plan.
-        PlannedChange change = PlannedChange.of(unit.get(), target);
+        PlannedChange change = PlannedChange.of(unit, target);
         if (change.verb() == PlannedChange.Verb.REPLACE) {
-            return mayStop(unit.get(), Optional.of(target.manifest()), now)
-                    && deploy(unit.get(), target.manifest(), false);
+            return guard(unit, Optional.of(next), now, guard -> deploy(unit, next, false, guard));
         }
-        beforeRename = Optional.of(unit.get().manifest())
-                .filter(former -> !PlannedChange.id(former).equals(PlannedChange.id(target.manifest())));
-        load(unit.get(), target.manifest());
+        load(unit, next);
         if (change.verb() == PlannedChange.Verb.UPDATE) {
             say("has the new manifest, and " + change.way());
         }
-        return beforeRename.isEmpty();
+        return PlannedChange.id(former).equals(PlannedChange.id(next)) ? new Done() : new Renaming(former);
     }
 
     /** A unit without a process has no replacement that could fail if another host holds its new id. */
-    private boolean isRenamed(Unit unit, Instant now) throws IOException {
+    private RolloutStep awaitRename(Manifest former, Instant now) throws IOException {
+        Unit unit = units.find(former.unit()).orElseThrow();
         Publication publication = unit.publication();
         if (publication.isRefusedByRegistry() && !isForced) {
-            load(unit, beforeRename.orElseThrow());
-            return fail(publication.text() + "; the unit keeps its former manifest");
+            load(unit, former);
+            return new Failed(publication.text() + "; the unit keeps its former manifest");
         }
-        if (publication.isPending()) {
-            if (now.isBefore(since.plus(StopGuard.REGISTRY_TIMEOUT))) {
-                return false;
-            }
-            say("its new id is not confirmed by " + publication.text());
+        if (!publication.isPending()) {
+            return new Done();
         }
-        beforeRename = Optional.empty();
-        return true;
+        return now.isBefore(since.plus(StopGuard.REGISTRY_TIMEOUT)) ? step : done("its new id is not confirmed by " + publication.text());
     }
 
     private void load(Unit unit, Manifest manifest) throws IOException {
@@ -232,24 +262,23 @@ public final class Rollout {
         }
     }
 
-    private boolean start(Manifest manifest, Instant now) throws IOException {
+    private RolloutStep start(Manifest manifest, Instant now) throws IOException {
         Optional<Unit> awaited = units.awaitedBy(manifest)
                 .filter(unit -> !unit.manifest().name().equals(manifest.name()))
                 .findFirst();
         if (awaited.isPresent()) {
             say("waiting for " + awaited.get().unit());
             return now.isAfter(since.plus(awaited.get().manifest().start()))
-                    && fail("it starts after " + awaited.get().unit() + ", which is not ready");
+                    ? new Failed("it starts after " + awaited.get().unit() + ", which is not ready") : step;
         }
         Unit unit = units.add(manifest);
         if (manifest.hasProcess()) {
-            return deploy(unit, manifest, true);
+            return deploy(unit, manifest, true, Optional.empty());
         }
-        say("is probed and listed from now on");
-        return true;
+        return done("is probed and listed from now on");
     }
 
-    private boolean deploy(Unit unit, Manifest manifest, boolean isNew) {
+    private RolloutStep deploy(Unit unit, Manifest manifest, boolean isNew, Optional<StopGuard> guard) {
 
         unit.deployer()
                 .orElseThrow()
@@ -257,8 +286,7 @@ public final class Rollout {
                         manifest,
                         new DeploymentOptions(
                                 isForced, deployed.hasCopyOf(manifest) || (isNew && hasRunningCopy(manifest)), isNew));
-        changing = Optional.of(unit);
-        return hasFinished(unit);
+        return awaitDeployment(new Deploying(unit, guard));
     }
 
     private boolean hasRunningCopy(Manifest manifest) {
@@ -272,77 +300,74 @@ public final class Rollout {
                                 .isPresent());
     }
 
-    private boolean remove(String name, Instant now) {
-        Optional<Unit> found = units.recover(name);
-        if (found.isEmpty()) {
-            return fail(units.invalid().getOrDefault(name, "its state is unknown"));
+    private RolloutStep remove(Unit unit) {
+        if (unit.isWanted() && remaining.stream().anyMatch(later -> later.target().isPresent())) {
+            displaced.add(unit.deployer().map(UnitDeployer::deployed).orElse(unit.manifest()));
         }
-        Unit unit = found.get();
-
-        if (mayStop(unit, Optional.empty(), now)) {
-            if (unit.isWanted()
-                    && remaining.stream().anyMatch(later -> later.target().isPresent())) {
-                displaced.add(unit.deployer().map(UnitDeployer::deployed).orElse(unit.manifest()));
-            }
-            say("draining and stopping");
-            unit.remove();
-            unit.deployer().filter(deployer -> isForced).ifPresent(UnitDeployer::force);
-            changing = found;
-        }
-        return false;
+        say("draining and stopping");
+        unit.remove();
+        unit.deployer().filter(deployer -> isForced).ifPresent(UnitDeployer::force);
+        return new Removing(unit);
     }
 
-    private boolean haveLasted(Instant now) {
-        Optional<Unit> unready = deployed.firstUnready();
-        Optional<String> reason = setback.or(() -> unready.filter(
-                        unit -> now.isAfter(since.plus(unit.manifest().start())))
-                .map(unit -> "the new process of " + unit.unit() + " has not stayed ready"));
-        if (reason.isPresent()) {
-            return fail("not changed, because " + reason.get());
-        }
-        unready.ifPresent(unit -> say("waiting for " + unit.unit() + " to be ready again"));
-        return unready.isEmpty();
-    }
-
-    private boolean mayStop(Unit unit, Optional<Manifest> next, Instant now) {
+    private RolloutStep guard(Unit unit, Optional<Manifest> next, Instant now, Function<Optional<StopGuard>, RolloutStep> ifAllowed) {
         if (isForced) {
-            return true;
+            return ifAllowed.apply(Optional.empty());
         }
-        StopGuard present = guard.orElseGet(() -> new StopGuard(units, unit, next, now));
-        guard = Optional.of(present);
-        return present.hasDecided(now)
-                && present.objection().map(text -> fail(text + UNTOUCHED)).orElse(true);
+        StopGuard guard = step instanceof Guarded guarded ? guarded.guard() : new StopGuard(units, unit, next, now);
+        StopGuard.Verdict verdict = guard.poll(now);
+        if (verdict instanceof StopGuard.Refused refused) {
+            return new Failed(refused.reason() + UNTOUCHED);
+        }
+        return verdict instanceof StopGuard.Allowed ? ifAllowed.apply(Optional.of(guard)) : new Guarded(guard);
     }
 
-    private void watchDeployed() {
-        if (setback.isEmpty() && !isCancelled) {
-            setback = deployed.setback();
-            setback.ifPresent(
-                    reason -> changing.flatMap(Unit::deployer).ifPresent(deployer -> deployer.cancel(reason)));
+    /** Cancels the present deployment if an earlier unit has not lasted, or no other copy serves any more. */
+    private void watchOtherUnits() {
+        if (setback.isPresent() || isCancelled) {
+            return;
+        }
+        setback = deployed.setback();
+        if (setback.isPresent()) {
+            changing().flatMap(Unit::deployer).ifPresent(deployer -> deployer.cancel(setback.orElseThrow()));
+        } else if (!isForced && step instanceof Deploying deploying) {
+            deploying.guard().ifPresent(StopGuard::watch);
         }
     }
 
-    private boolean hasFinished(Unit unit) {
-        if (unit.isRemoved() && units.find(unit.unit()).isPresent()) {
-            return false;
-        }
-        if (remaining.getFirst().verb() == PlannedChange.Verb.REMOVE) {
-            say("removed");
-            return true;
-        }
+    private RolloutStep awaitDeployment(Deploying deploying) {
+        Unit unit = deploying.unit();
         UnitDeployer deployer = unit.deployer().orElseThrow();
-        if (!deployer.isDeploying() && !deployer.hasSucceeded()) {
-            log = deployer.quotedLog();
-            logHint = deployer.savedLog()
-                    .map(file -> "its whole log, up to the last MiB: 'muster keeper logs " + unit.unit()
-                            + " --failed', or " + file);
-            return fail(deployer.progress());
+        if (isBeingRemoved(unit)) {
+            return deploying;
         }
-        say(deployer.progress());
+        if (deployer.isDeploying()) {
+            say(deployer.progress());
+            return deploying;
+        }
         if (deployer.hasSucceeded()) {
             deployed.add(unit);
+            return done(deployer.progress());
         }
-        return deployer.hasSucceeded();
+        return new Failed(deployer.progress(), deployer.quotedLog(), deployer.savedLog()
+                    .map(file -> "its whole log, up to the last MiB: 'muster keeper logs " + unit.unit()
+                            + " --failed', or " + file));
+    }
+
+    private boolean isBeingRemoved(Unit unit) {
+        return unit.isRemoved() && units.find(unit.unit()).isPresent();
+    }
+
+    private Optional<Unit> changing() {
+        if (step instanceof Deploying deploying) {
+            return Optional.of(deploying.unit());
+        }
+        return step instanceof Removing removing ? Optional.of(removing.unit()) : Optional.empty();
+    }
+
+    private RolloutStep done(String text) {
+        say(text);
+        return new Done();
     }
 
     private void say(String text) {
@@ -363,17 +388,21 @@ public final class Rollout {
         }
     }
 
-    private boolean fail(String reason) {
+    private void fail(Failed failed) {
         String unit = remaining.removeFirst().unit();
         List<String> untouched = remaining.stream()
                 .filter(change -> change.verb() != PlannedChange.Verb.KEEP)
                 .map(PlannedChange::unit)
                 .distinct()
                 .toList();
-        failure = Optional.of(
-                unit + ": " + reason + displaced.stream().map(this::bringBack).collect(Collectors.joining())
-                        + (untouched.isEmpty() ? "" : "; not changed: " + String.join(", ", untouched)));
+        StringBuilder reason = new StringBuilder(unit + ": " + failed.reason());
+        for (Manifest manifest : displaced) {
+            reason.append(bringBack(manifest));
+        }
+        if (!untouched.isEmpty()) {
+            reason.append("; not changed: ").append(String.join(", ", untouched));
+        }
+        step = new Failed(reason.toString(), failed.log(), failed.logHint());
         remaining.clear();
-        return false;
     }
 }

@@ -62,11 +62,17 @@ public final class Shutdown {
         // Manifests of different rollouts can form a cycle.
         List<Unit> candidates = free.isEmpty() ? running : free;
         int rank = candidates.stream().mapToInt(Shutdown::rank).min().orElse(NODE);
-        if (rank == NODE && !hasLeftRegistry()) {
-            return;
-        }
+        if (rank == NODE) {
+ if (left == null) {
+ left = leaveRegistry.get();
+ }
+ if (!left.isDone()) {
+ return;
+ }
+ }
         for (Unit unit : candidates) {
-            if (rank(unit) == rank && halted.add(unit)) {
+            if (rank(unit) == rank && !halted.contains(unit)) {
+ halted.add(unit);
                 unit.halt();
             }
         }
@@ -75,12 +81,7 @@ public final class Shutdown {
         }
     }
 
-    private boolean hasLeftRegistry() {
-        if (left == null) {
-            left = leaveRegistry.get();
-        }
-        return left.isDone();
-    }
+    
 
     private static int rank(Unit unit) {
         if (unit.manifest().isRegistryNode()) {

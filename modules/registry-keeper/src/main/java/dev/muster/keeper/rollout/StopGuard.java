@@ -20,12 +20,21 @@ final class StopGuard {
 
     private static final String LAST_COPY = "no other copy would serve: they are not ready, drained or in maintenance";
 
+    /** The answer of the guard. */
+    sealed interface Verdict {}
+
+    record Undecided() implements Verdict {}
+
+    record Allowed() implements Verdict {}
+
+    record Refused(String reason) implements Verdict {}
+
     private final HostUnits units;
     private final Unit unit;
     private final boolean overlaps;
     private final CompletableFuture<Optional<String>> check;
     private final Instant deadline;
-    private Optional<String> objection = Optional.empty();
+    
 
     /** The copies of which one has to serve in the place of the unit; empty if none has to. */
     private List<Unit> standIns = List.of();
@@ -44,8 +53,8 @@ final class StopGuard {
         this.deadline = now.plus(REGISTRY_TIMEOUT);
     }
 
-    /** Polls until {@link #objection} is final. With overlap, the new process may be what ends a refusal. */
-    boolean hasDecided(Instant now) {
+    /** The caller repeats this while the guard is undecided. With overlap, the new process may be what ends a refusal. */
+    Verdict poll(Instant now) {
         Publication own = unit.publication();
         List<Unit> others = overlaps || !unit.isReady()
                 ? List.of()
@@ -61,22 +70,16 @@ final class StopGuard {
                 .filter(Publication::isPending)
                 .findFirst();
         if (pending.isPresent()) {
-            objection = Optional.of(pending.get().text() + " gave no confirmation within "
+            return !now.isAfter(deadline) ? new Undecided() : new Refused(pending.get().text() + " gave no confirmation within "
                     + Values.text(REGISTRY_TIMEOUT) + ", so callers would not learn of a change");
-            return now.isAfter(deadline);
         }
         if (!check.isDone()) {
-            return false;
+            return new Undecided();
         }
         standIns = own.isOffered() ? others : List.of();
-        objection = check.join()
+        return check.join()
                 .or(() -> Optional.of(own.text()).filter(text -> own.isRefused() && !overlaps))
-                .or(() -> Optional.of(LAST_COPY).filter(text -> isLast));
-        return true;
-    }
-
-    Optional<String> objection() {
-        return objection;
+                .or(() -> Optional.of(LAST_COPY).filter(text -> isLast)).<Verdict>map(Refused::new).orElseGet(Allowed::new);
     }
 
     /**

@@ -21,6 +21,19 @@ final class Deployment {
     /** How long the outcome waits for the registry, or for the start of the former manifest. */
     private static final Duration PATIENCE = Duration.ofSeconds(15);
 
+    /**
+     * The progress of a deployment. Part of the unit's file.
+     *
+     * <pre>
+     * from       to         when
+     * PREPARING  WAITING    the command "before" has succeeded
+     * WAITING    REPLACING  no other replacement runs
+     * REPLACING  SUCCEEDED  the old process has exited, and the new one has passed its trial
+     * REPLACING  RETURNING  the replacement has failed, or is cancelled
+     * RETURNING  FAILED     the former manifest serves again, or cannot
+     * any        FAILED     an operator stops the unit; before REPLACING, also any failure
+     * </pre>
+     */
     enum Stage {
         PREPARING,
         WAITING,
@@ -147,11 +160,8 @@ final class Deployment {
         publication = next;
     }
 
-    /** Takes all steps that are due. {@code isForced} says whether an operator accepts a process that is not listed. */
-    void tick(boolean isForced, Instant now) {
-        if (processes.all().size() > 1 || processes.current().phase() != Phase.READY) {
-            publication = Publication.AWAITS_REGISTRY;
-        }
+    /** Begins the replacement, if the command {@code before} has succeeded and no other replacement runs. */
+    void replaceIfDue(Instant now) {
         if (stage == Stage.PREPARING && preparation.isOver()) {
             stage = Stage.WAITING;
             preparation.failure().ifPresent(reason -> {
@@ -163,6 +173,13 @@ final class Deployment {
                 && processes.replacement().isEmpty()
                 && processes.all().size() == 1) {
             replace(processes.current());
+        }
+    }
+
+    /** Follows the replacement to its outcome. {@code isForced} says whether an operator accepts a process that is not listed. */
+    void evaluate(boolean isForced, Instant now) {
+        if (processes.all().size() > 1 || processes.current().phase() != Phase.READY) {
+            publication = Publication.AWAITS_REGISTRY;
         }
         if (stage == Stage.REPLACING) {
             follow(replacement.orElseThrow(), isForced, now);
@@ -192,8 +209,7 @@ final class Deployment {
     }
 
     private void replace(UnitProcess old) {
-        Replacement next = new Replacement(
-                target,
+        Replacement next = new Replacement(new ReplacementCause.NewManifest(target),
                 old,
                 old.isServing() && Overlap.obstacle(old.manifest(), target).isEmpty());
         replacement = Optional.of(next);
@@ -208,10 +224,8 @@ final class Deployment {
             judge(processes.current(), old, isForced, now);
         } else if (running.failure().isEmpty() && old.isStandby() && old.phase() == Phase.DRAINING) {
             old.delay().keepUntil(Instant.MAX);
-            if (old.isDrained(now)
-                    && hasPassedTrial(
-                            processes.serving(), old.since().plus(old.manifest().drain()), now)) {
-                old.delay().release();
+            if (old.isDrained(now)) {
+                runTrial(processes.serving(), old.since().plus(old.manifest().drain()), now, old.delay()::release);
             }
         }
         running.failure().ifPresent(reason -> {
@@ -230,7 +244,12 @@ final class Deployment {
                 && !isForced
                 && !replacement.orElseThrow().overlaps()) {
             processes.abort(publication.text(), now);
-        } else if (hasPassedTrial(next, Instant.MIN, now) && isSettled(now)) {
+        } else {
+            runTrial(next, Instant.MIN, now, () -> awaitPublication(now, () -> succeed(next, old)));
+        }
+    }
+
+    private void succeed(UnitProcess next, UnitProcess old) {
             processes.finish();
             end(
                     Stage.SUCCEEDED,
@@ -242,41 +261,43 @@ final class Deployment {
                             + (old.hasExceededGrace()
                                     ? "; the old process did not end within its grace and was killed"
                                     : ""));
-        }
     }
 
-    /** Whether the process has stayed ready for its trial and until {@code earliest}, and has answered a probe since. */
-    private boolean hasPassedTrial(UnitProcess next, Instant earliest, Instant now) {
+    /** The process passes when it has stayed ready for its trial and until {@code earliest}, and has answered a probe since. */
+    private void runTrial(UnitProcess next, Instant earliest, Instant now, Runnable ifPassed) {
         Instant end = Collections.max(List.of(earliest, next.since().plus(target.trial())));
         if (next.phase() != Phase.READY || now.isBefore(end)) {
-            return false;
+            return;
         }
-        boolean hasAnswered = next.proof().existsSince(end);
-        if (!hasAnswered && now.isAfter(end.plus(target.start()))) {
+        next.proof().requireSince(end);
+        if (!next.proof().isWanted()) {
+            ifPassed.run();
+        } else if (now.isAfter(end.plus(target.start()))) {
             processes.abort("the new process no longer passes its probe", now);
         }
-        return hasAnswered;
     }
 
     private void awaitReturn(UnitProcess only, Instant now) {
         if (options.isNew()) {
             interrupt("the new unit is removed again");
-        } else if (only.isServing() && isSettled(now)) {
-            interrupt(describe(only)
+        } else if (only.isServing() ) {
+ awaitPublication(now, () -> interrupt(describe(only)
                     + (only.start() == oldStart ? " serves on" : " runs the former manifest again")
-                    + publicationNote());
-        } else if (only.start() > lastStart && only.failure().isPresent()) {
+                    + publicationNote()));
+ } else if (only.start() > lastStart && only.failure().isPresent()) {
             interrupt("the former manifest fails too: " + only.failure().get());
         } else if (only.phase() == Phase.DOWN && hasLasted(only, PATIENCE, now)) {
             interrupt("no process runs");
         }
     }
 
-    private boolean isSettled(Instant now) {
+    private void awaitPublication(Instant now, Runnable ifSettled) {
         if (settlingSince == null) {
             settlingSince = now;
         }
-        return !publication.isPending() || !now.isBefore(settlingSince.plus(PATIENCE));
+        if (!publication.isPending() || !now.isBefore(settlingSince.plus(PATIENCE))) {
+ ifSettled.run();
+ }
     }
 
     private String publicationNote() {

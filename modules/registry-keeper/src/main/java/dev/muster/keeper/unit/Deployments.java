@@ -110,17 +110,23 @@ final class Deployments {
         unlisting.force(false);
     }
 
-    void tick(Instant now) {
-        running.ifPresent(deployment -> advance(deployment, now));
-    }
-
-    private void advance(Deployment deployment, Instant now) {
-        boolean wasChanging = deployment.isChangingProcesses();
-        deployment.tick(unlisting.isForced(), now);
-        if (!wasChanging && deployment.isChangingProcesses()) {
+    /** See {@link Deployment#replaceIfDue}. A replacement renews the restart budget. */
+    void replaceIfDue(Instant now) {
+        boolean wasChanging = isChangingProcesses();
+        running.ifPresent(deployment -> deployment.replaceIfDue(now));
+        if (!wasChanging && isChangingProcesses()) {
             restarts.abandon("replaced by a deployment");
             restarts.reset(now);
         }
+    }
+
+    /** Follows the running deployment, and applies its outcome. */
+    void evaluate(Instant now) {
+        running.ifPresent(deployment -> evaluate(deployment, now));
+    }
+
+    private void evaluate(Deployment deployment, Instant now) {
+        deployment.evaluate(unlisting.isForced(), now);
         if (deployment.isOver()) {
             running = Optional.empty();
             unlisting.force(false);

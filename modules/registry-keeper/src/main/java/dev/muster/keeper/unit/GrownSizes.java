@@ -78,12 +78,21 @@ final class GrownSizes {
                 || overrules(declared(option, manifest), base(option).map(Base::declared), bytes);
     }
 
-    /** Forgets each growth with which this process overrides a new size of the operator. Returns whether there was one. */
-    boolean yieldTo(UnitProcess process) {
-        return forgetIf((option, bytes) -> process.sizes().containsKey(option)
+    private boolean isOverruled(MemoryOption option, long bytes, UnitProcess process) {
+        return process.sizes().containsKey(option)
                 && observed(option, process)
                         .filter(own -> overrules(own, base(option).map(Base::observed), bytes))
-                        .isPresent());
+                        .isPresent();
+    }
+
+    /** Whether this process overrides a new size of the operator with a growth. */
+    boolean overrideOperator(UnitProcess process) {
+        return sizes.entrySet().stream().anyMatch(size -> isOverruled(size.getKey(), size.getValue(), process));
+    }
+
+    /** Forgets each growth with which this process overrides a new size of the operator. */
+    void yieldTo(UnitProcess process) {
+        forgetIf((option, bytes) -> isOverruled(option, bytes, process));
     }
 
     void clear() {
@@ -96,10 +105,9 @@ final class GrownSizes {
         return earlier.isPresent() ? own != earlier.get() : own >= grown;
     }
 
-    private boolean forgetIf(BiPredicate<MemoryOption, Long> condition) {
-        boolean any = sizes.entrySet().removeIf(size -> condition.test(size.getKey(), size.getValue()));
+    private void forgetIf(BiPredicate<MemoryOption, Long> condition) {
+         sizes.entrySet().removeIf(size -> condition.test(size.getKey(), size.getValue()));
         bases.keySet().retainAll(sizes.keySet());
-        return any;
     }
 
     private Optional<Base> base(MemoryOption option) {

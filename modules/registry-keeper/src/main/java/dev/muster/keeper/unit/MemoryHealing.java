@@ -77,7 +77,8 @@ final class MemoryHealing {
 
     /** Renews the budgets of the sizes that have sufficed for the quiet period. */
     void tick(Instant now) {
-        if (budgets.values().removeIf(budget -> now.isAfter(budget.last().plus(QUIET_PERIOD)))) {
+        boolean isRenewed = budgets.values().removeIf(budget -> now.isAfter(budget.last().plus(QUIET_PERIOD)));
+ if (isRenewed) {
             refusals.renew();
         }
     }

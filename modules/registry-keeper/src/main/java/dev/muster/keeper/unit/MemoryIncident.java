@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * @param option the size that was too small
  * @param facts for the description of the bundle
  */
-record MemoryIncident(String name, MemoryOption option, Map<String, String> facts) {
+record MemoryIncident(String name, MemoryOption option, Map<String, String> facts) implements ReplacementCause {
     private static final String THROWN_AT = "thrown_at";
 
     Action begun(String text) {

@@ -11,10 +11,9 @@ final class Proof {
     private Instant wanted = Instant.MIN;
     private Instant given = Instant.MIN;
 
-    /** Asks for a probe if there is none yet. */
-    boolean existsSince(Instant moment) {
+    /** Asks for a probe, unless one has passed since this moment. */
+    void requireSince(Instant moment) {
         wanted = moment;
-        return !isWanted();
     }
 
     boolean isWanted() {

@@ -2,18 +2,20 @@
 package dev.muster.keeper.unit;
 
 /**
- * How far the list of the registry and the routes of this host show what was last ordered for a unit. Immutable.
+ * Whether the registry and the local proxies have confirmed the last registration of a unit. Immutable.
  *
  * @param text what is awaited, or why it was refused
  */
 public record Publication(State state, String text) {
     static final Publication DONE = new Publication(State.DONE, "");
     static final Publication HIDDEN =
-            new Publication(State.DONE, "maintenance or an operator keeps calls away from it");
+            new Publication(State.HIDDEN, "maintenance or an operator keeps calls away from it");
     static final Publication AWAITS_REGISTRY = new Publication(State.AWAITS_REGISTRY, "the registry");
 
     enum State {
         DONE,
+ /** Confirmed, but the instance gets no calls. */
+ HIDDEN,
         AWAITS_REGISTRY,
         AWAITS_ROUTES,
         REFUSED_BY_REGISTRY,
@@ -22,7 +24,11 @@ public record Publication(State state, String text) {
 
     /** Whether a ready unit gets calls. */
     public boolean isOffered() {
-        return equals(DONE);
+        return state == State.DONE;
+    }
+
+    boolean isConfirmed() {
+        return state == State.DONE || state == State.HIDDEN;
     }
 
     public boolean isPending() {
@@ -34,6 +40,6 @@ public record Publication(State state, String text) {
     }
 
     public boolean isRefused() {
-        return state != State.DONE && !isPending();
+        return !isConfirmed() && !isPending();
     }
 }

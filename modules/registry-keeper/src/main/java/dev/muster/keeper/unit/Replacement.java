@@ -34,8 +34,7 @@ final class Replacement {
             int failedAttempts,
             @Nullable String diagnosis) {}
 
-    private @Nullable MemoryIncident incident;
-    private final @Nullable Manifest target;
+    private ReplacementCause cause;
     private final UnitProcess old;
     private final boolean overlaps;
     private int failedAttempts;
@@ -45,53 +44,44 @@ final class Replacement {
 
     private @Nullable String failure;
 
-    /** A replacement after a memory error, with the manifest in force. */
-    Replacement(MemoryIncident incident, UnitProcess old, boolean overlaps) {
-        this(incident, null, old, overlaps);
-    }
-
-    /** The replacement of a {@link Deployment}. It has no bundle, and only one successor. */
-    Replacement(Manifest target, UnitProcess old, boolean overlaps) {
-        this(null, target, old, overlaps);
-    }
-
-    private Replacement(
-            @Nullable MemoryIncident incident, @Nullable Manifest target, UnitProcess old, boolean overlaps) {
-        this.incident = incident;
-        this.target = target;
+    Replacement(ReplacementCause cause, UnitProcess old, boolean overlaps) {
+        this.cause = cause;
         this.old = old;
         this.overlaps = overlaps;
     }
 
-    Replacement(Stored stored, @Nullable Manifest target, UnitProcess old) {
-        this(stored.incident(), target, old, stored.overlaps());
+    Replacement(Stored stored, ReplacementCause cause, UnitProcess old) {
+        this(cause, old, stored.overlaps());
         failedAttempts = stored.failedAttempts();
         diagnosis = stored.diagnosis();
     }
 
     Stored toRecord() {
-        return new Stored(
-                incident,
+        return new Stored(incident().orElse(null),
                 new ProcessRecord(old.start(), old.slot(), old.id().orElse(null), Map.of(), "", null),
                 overlaps,
                 failedAttempts,
                 diagnosis);
     }
 
+    boolean isDeployment() {
+        return cause instanceof ReplacementCause.NewManifest;
+    }
+
     Optional<MemoryIncident> incident() {
-        return Optional.ofNullable(incident);
+        return cause instanceof MemoryIncident incident ? Optional.of(incident) : Optional.empty();
     }
 
     /** The old process has had a further memory error. */
     void errorFollowed(MemoryError error) {
-        if (incident != null) {
-            incident = incident.followedBy(error);
+        if (cause instanceof MemoryIncident incident) {
+ cause = incident.followedBy(error);
         }
     }
 
     /** The manifest that a deployment brings. */
     Optional<Manifest> target() {
-        return Optional.ofNullable(target);
+        return cause instanceof ReplacementCause.NewManifest deployed ? Optional.of(deployed.target()) : Optional.empty();
     }
 
     Optional<String> failure() {
@@ -120,22 +110,27 @@ final class Replacement {
         nextStep = now.plus(BACKOFF);
     }
 
-    /** Counts a successor that has failed. Returns whether a further one is tried. */
-    boolean retryAfterFailure(Instant now) {
+    /** Counts a successor that has failed, and begins the backoff. */
+    void attemptFailed(Instant now) {
         nextStep = now.plus(BACKOFF.multipliedBy(1L << failedAttempts));
-        return ++failedAttempts < MAX_ATTEMPTS;
+        failedAttempts++;
     }
 
-    /** Returns true once, when the old process gets no more calls. The process is then kept for its bundle. */
-    boolean beginDiagnosis(Instant now) {
-        if (isDiagnosing || diagnosis != null || !old.isDrained(now)) {
-            return false;
-        }
+    boolean hasAttemptsLeft() {
+        return failedAttempts < MAX_ATTEMPTS;
+    }
+
+    /** Whether the old process gets no more calls, and its bundle has not been ordered. */
+    boolean isDiagnosisDue(Instant now) {
+        return !isDiagnosing && diagnosis == null && old.isDrained(now);
+    }
+
+    /** Keeps the old process alive for its bundle. */
+    void beginDiagnosis(Instant now) {
         isDiagnosing = true;
         Duration ifHung = overlaps ? HUNG_BESIDE_SUCCESSOR : HUNG_ALONE;
         Duration ifDrained = overlaps ? BESIDE_SUCCESSOR : ALONE;
         old.delay().keepUntil(now.plus(old.phase() == Phase.HUNG ? ifHung : ifDrained));
-        return true;
     }
 
     /** The bundle is written, as far as possible. */

@@ -39,22 +39,27 @@ final class StartConditions {
         hasRouteFiles = exist;
     }
 
+    /** Orders the command {@code before} of a start that is due, or evaluates its result. A deployment runs its own command. */
+    void tick(boolean isDue, Instant now) {
+        if (deployments.running().isPresent()) {
+            cancelPreparation();
+        } else if (isDue) {
+            prepare(now);
+        }
+    }
+
     /** Whether the process starts now. {@code isDue} is the answer of the restart policy and of the dependencies. */
     boolean areMet(boolean isDue, Instant now) {
-        if (deployments.running().isEmpty()) {
-            return isDue && prepare(now);
-        }
-        cancelPreparation();
         if (!deployments.isChangingProcesses()) {
             return isDue && manifests.isPrepared();
         }
-        boolean isTarget = processes.replacement().flatMap(Replacement::target).isPresent();
+        boolean isTarget = processes.replacement().filter(Replacement::isDeployment).isPresent();
         return (isTarget || manifests.isPrepared())
                 && (hasRouteFiles.test(processes.nextManifest())
                         || now.isAfter(processes.current().since().plus(MAX_ROUTES_WAIT)));
     }
 
-    private boolean prepare(Instant now) {
+    private void prepare(Instant now) {
         Optional<Preparation> finished = preparation.filter(Preparation::isOver);
         if (finished.isPresent()) {
             cancelPreparation();
@@ -68,6 +73,5 @@ final class StartConditions {
         } else if (preparation.isEmpty()) {
             preparation = Optional.of(new Preparation(manifests.inForce()));
         }
-        return manifests.isPrepared();
     }
 }

@@ -62,6 +62,10 @@ public final class UnitFile {
                     details);
         }
 
+        UnitProcesses.Stored processes() {
+            return new UnitProcesses.Stored(serving(), memo.phase(), second, replacement, deployment().map(Deployment.Stored::lastStart).orElse(0L));
+        }
+
         /** Up to release 0.5.0, each replacement changed the id. A unit keeps the one that it had last. */
         boolean hasSecondId() {
             return slot == 1;

@@ -349,22 +349,24 @@ final class UnitProcess {
     // ---- transitions
     // -------------------------------------------------------------------------------------------------
 
-    /** Whether a process that has passed its probe has to wait, because a growth may override the operator's size. */
-    boolean awaitsItsOptions(Instant now) {
+    /** The starting process has passed its probe. */
+    void answered(Instant now) {
         if (firstAnswer == null) {
             firstAnswer = now;
         }
-        return hasProbe() && !sizes.isEmpty() && jvm.options().isEmpty() && now.isBefore(firstAnswer.plus(JVM_TIMEOUT));
     }
 
-    /** Returns whether the phase has changed. */
-    boolean probed(boolean ready, Instant now) {
+    /** Whether a process that has {@linkplain #answered answered} has to wait, because a growth may override the operator's size. */
+    boolean awaitsItsOptions(Instant now) {
+        return hasProbe() && !sizes.isEmpty() && jvm.options().isEmpty() && firstAnswer != null && now.isBefore(firstAnswer.plus(JVM_TIMEOUT));
+    }
+
+    void probed(boolean ready, Instant now) {
         boolean changes = ready ? phase == Phase.STARTING || phase == Phase.UNREADY : phase == Phase.READY;
         if (changes) {
             wasReady = true;
             enter(ready ? Phase.READY : Phase.UNREADY, now);
         }
-        return changes;
     }
 
     void standBy() {
@@ -407,13 +409,12 @@ final class UnitProcess {
         isStillListed = false;
     }
 
-    /** Ends the stop procedure if the process was not yet asked to end. Returns whether it serves again. */
-    boolean serveAgain(Instant now) {
+    /** Ends the stop procedure if the process was not yet asked to end. */
+    void serveAgain(Instant now) {
         if (phase == Phase.DRAINING) {
             delay.release();
             enter(wasReady ? Phase.READY : Phase.STARTING, now);
         }
-        return isServing();
     }
 
     void hang(String reason, Instant now) {

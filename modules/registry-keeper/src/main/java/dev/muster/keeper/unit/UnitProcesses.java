@@ -10,6 +10,7 @@ import dev.muster.keeper.unit.Action.Step;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -21,6 +22,14 @@ import org.jspecify.annotations.Nullable;
  * serves on. A replacement without overlap only retires the current process. No I/O; not thread-safe.
  */
 final class UnitProcesses {
+    /**
+     * The part of the unit's file that describes its processes.
+     *
+     * @param phase the phase of the serving process
+     * @param lastStart the number of the last start, whose process may have exited; 0 if that is unknown
+     */
+    record Stored(ProcessRecord serving, Phase phase, @Nullable ProcessRecord second, Replacement.@Nullable Stored replacement, long lastStart) {}
+
     private final UnitManifests manifests;
     private final Function<Manifest, Map<MemoryOption, Long>> sizes;
     private final Consumer<Action> actions;
@@ -37,7 +46,7 @@ final class UnitProcesses {
      */
     UnitProcesses(
             UnitManifests manifests,
-            UnitFile.Content stored,
+            Stored stored,
             Optional<Manifest> target,
             Function<Manifest, Map<MemoryOption, Long>> sizes,
             Consumer<Action> actions,
@@ -51,10 +60,10 @@ final class UnitProcesses {
         Function<ProcessRecord, Manifest> loaded =
                 record -> next.filter(manifest -> record.start() > oldStart).orElse(manifests.inForce());
         current = restore(
-                stored.serving(), loaded.apply(stored.serving()), stored.memo().phase(), now);
+                stored.serving(), loaded.apply(stored.serving()), stored.phase(), now);
         lastStart = Math.max(
                 current.start(),
-                stored.deployment().map(Deployment.Stored::lastStart).orElse(0L));
+                stored.lastStart());
         ProcessRecord second = stored.second();
         if (second != null) {
             UnitProcess other = restore(second.withSlot(1 - current.slot()), loaded.apply(second), Phase.STOPPING, now);
@@ -67,12 +76,13 @@ final class UnitProcesses {
                 current = other;
             }
         }
-        if (running != null && (running.incident() != null || next.isPresent())) {
+        if (running != null) {
             boolean remains = running.old().start() == current.start() && current.phase() != Phase.DOWN;
-            replacement = new Replacement(
-                    running,
-                    next.orElse(null),
-                    remains ? current : restore(running.old(), manifests.inForce(), Phase.DOWN, now));
+            UnitProcess old = remains ? current : restore(running.old(), manifests.inForce(), Phase.DOWN, now);
+            replacement = Optional.<ReplacementCause>ofNullable(running.incident())
+                    .or(() -> next.map(ReplacementCause.NewManifest::new))
+                    .map(cause -> new Replacement(running, cause, old))
+                    .orElse(null);
         }
     }
 
@@ -173,31 +183,41 @@ final class UnitProcesses {
 
     private void advance(Replacement running, Instant now) {
         UnitProcess old = running.old();
-        if (running.target().isPresent() && !running.overlaps()) {
-            old.retireWhenUnlisted(old.manifest().source().copy() > 0, now);
-        } else if (!running.overlaps() || (successor == null && running.target().isEmpty() && !mayStillOverlap())) {
-            old.retire(now);
-        } else if (running.isDue(now) && (old.isServing() || old.phase() == Phase.HUNG)) {
-            if (successor == null) {
+        switch (ReplacementStep.of(old, successor, overlaps(running), running.isDue(now))) {
+            case START -> {
                 UnitProcess next = launch(nextStart(), 1 - old.slot(), Map.of(), now);
                 next.standBy();
                 successor = next;
-            } else if (successor.isStandby() && successor.phase() == Phase.READY) {
-                successor.takeOver(old);
-                old.retireWhenUnlisted(running.target().isPresent(), now);
+            }
+            case SWITCH -> {
+                Objects.requireNonNull(successor).takeOver(old);
+                old.retireWhenUnlisted(running.isDeployment(), now);
+            }
+            case RETIRE -> {
+                if (running.isDeployment()) {
+                    old.retireWhenUnlisted(old.manifest().source().copy() > 0, now);
+                } else {
+                    old.retire(now);
+                }
+            }
+            case WAIT, DRAIN, STOP, VERIFY -> {
+                // These steps end with an event of a process.
             }
         }
         running.incident().ifPresent(incident -> diagnose(running, incident, now));
     }
 
-    /** The keeper may have loaded another manifest since the memory error. */
-    private boolean mayStillOverlap() {
-        return Overlap.obstacle(manifests.inForce()).isEmpty() && manifests.isPrepared();
+    /** The keeper may have loaded another manifest since a memory error. */
+    private boolean overlaps(Replacement running) {
+        return running.overlaps()
+                && (successor != null || running.isDeployment()
+                        || (Overlap.obstacle(manifests.inForce()).isEmpty() && manifests.isPrepared()));
     }
 
     private void diagnose(Replacement running, MemoryIncident incident, Instant now) {
         UnitProcess old = running.old();
-        if (running.beginDiagnosis(now)) {
+        if (running.isDiagnosisDue(now)) {
+ running.beginDiagnosis(now);
             actions.accept(new Action.Diagnose(
                     old,
                     incident.name(),
@@ -216,29 +236,38 @@ final class UnitProcesses {
         });
     }
 
-    /** Applies the result of a readiness probe. Returns whether the phase has changed. */
-    boolean probed(UnitProcess process, boolean ready, Instant now) {
+    /** Applies the result of a readiness probe. */
+    void probed(UnitProcess process, boolean ready, Instant now) {
         Replacement running = replacement;
         boolean isSetback = !ready && process == successor && process.phase() == Phase.READY && !process.isStandby();
-        // The next switch follows when the successor has recovered.
-        if (running != null && isSetback && switchBack(now)) {
-            if (running.target().isEmpty()) {
-                running.retrySoon(now);
-            } else if (!running.retryAfterFailure(now)) {
-                abort("the new process failed its readiness probe whenever it got calls", now);
+        if (running != null && isSetback) {
+            switchBack(now);
+            if (current.isServing()) {
+                retrySwitch(running, now);
             }
         }
-        return process.probed(ready, now);
+        process.probed(ready, now);
     }
 
-    /** Returns whether the old process serves again. */
-    private boolean switchBack(Instant now) {
+    /** The next switch follows when the successor has recovered. */
+    private void retrySwitch(Replacement running, Instant now) {
+        if (!running.isDeployment()) {
+            running.retrySoon(now);
+            return;
+        }
+        running.attemptFailed(now);
+        if (!running.hasAttemptsLeft()) {
+            abort("the new process failed its readiness probe whenever it got calls", now);
+        }
+    }
+
+    /** Lets the old process serve again, unless it was asked to exit. */
+    private void switchBack(Instant now) {
         UnitProcess next = successor;
-        boolean serves = current.serveAgain(now);
-        if (next != null && !next.isStandby() && (serves || !next.isActive())) {
+        current.serveAgain(now);
+        if (next != null && !next.isStandby() && (current.isServing() || !next.isActive())) {
             current.takeOver(next);
         }
-        return serves;
     }
 
     /** A process that should have served hangs, or has ended. */
@@ -247,15 +276,19 @@ final class UnitProcesses {
         if (running == null || process == running.old()) {
             return;
         }
-        if (running.target().isPresent()) {
-            abort("the new process failed: " + reason, now);
+        if (running.isDeployment()) {
+ abort("the new process failed: " + reason, now);
         } else if (process == current) {
             fail("the new instance did not last: " + reason);
         } else if (!process.isStandby()) {
-            fail("the new instance ended soon after it served; "
-                    + (switchBack(now) ? "the old one serves again" : "the old one is ending") + "; " + reason);
-        } else if (!running.retryAfterFailure(now)) {
-            fail("the new instance ended before it served, " + Replacement.MAX_ATTEMPTS + " times; " + reason);
+            switchBack(now);
+fail("the new instance ended soon after it served; "
+                    + (current.isServing() ? "the old one serves again" : "the old one is ending") + "; " + reason);
+        } else {
+ running.attemptFailed(now);
+ if (!running.hasAttemptsLeft()) {
+ fail("the new instance ended before it served, " + Replacement.MAX_ATTEMPTS + " times; " + reason);
+ }
         }
     }
 
@@ -264,7 +297,7 @@ final class UnitProcesses {
         Replacement running = replacement;
         if (running != null) {
             if (current == running.old()) {
-                var unused = switchBack(now);
+                switchBack(now);
             }
             all().stream()
                     .filter(process -> process.start() > running.old().start())
@@ -282,12 +315,9 @@ final class UnitProcesses {
         }
     }
 
-    /** Forgets a process that has ended, unless it is the last one. Returns whether another process remains. */
-    boolean remove(UnitProcess ended) {
-        UnitProcess next = successor;
-        if (next == null) {
-            return false;
-        }
+    /** Forgets one of two processes, because it has exited. */
+    void remove(UnitProcess ended) {
+        UnitProcess next = Objects.requireNonNull(successor);
         successor = null;
         if (ended == current) {
             current = next;
@@ -295,7 +325,6 @@ final class UnitProcesses {
         if (current.isStandby()) {
             current.takeOver(ended);
         }
-        return true;
     }
 
     /** Begins the stop procedure of both processes, and waits for no registry. */

@@ -67,7 +67,7 @@ final class UnitStateMachine {
         restarts = new RestartPolicy(manifests::inForce, stored.memo(), host, actions::add, now);
         refusals = new RefusedErrors(restarts::hasGivenUp, actions::add);
         memory = new MemoryHealing(manifests::inForce, stored.memory(), refusals, host, actions::add, now);
-        processes = new UnitProcesses(manifests, stored, target, memory.grown()::sizesFor, actions::add, now);
+        processes = new UnitProcesses(manifests, stored.processes(), target, memory.grown()::sizesFor, actions::add, now);
         deployments = new Deployments(manifests, processes, restarts, memory, actions::add);
         if (target.isPresent()) {
             deployments.resume(stored.deployment().orElseThrow(), target.get());
@@ -170,6 +170,10 @@ final class UnitStateMachine {
         return wanted && !isSuspended && !deployments.isRemoved();
     }
 
+    UnitState state() {
+        return UnitState.of(shouldRun(), processes, restarts);
+    }
+
     /** The grown sizes for the next start. */
     Map<MemoryOption, Long> grownSizes() {
         return memory.grown().sizes();
@@ -203,30 +207,36 @@ final class UnitStateMachine {
         memory.tick(now);
         refusals.tick(now);
         restarts.tick(current, now);
-        if (!paused && UnreadyReports.isStuck(current, now)) {
+        unready.reportRecovery(current);
+        // A deployment takes precedence over a memory error, and has to see the failures that the supervision finds.
+        deployments.replaceIfDue(now);
+        if (!paused) {
+            supervise(current, now);
+        }
+        deployments.evaluate(now);
+        processes.tick(now);
+        switch (state()) {
+            case WAITING, GIVEN_UP -> startIfDue((hasRun || mayStart) && restarts.isDue(paused, now), now);
+            case STOPPING, STOPPED -> conditions.cancelPreparation();
+            case RUNNING, REPLACING -> {}
+        }
+    }
+
+    /** Reacts to memory errors and failing readiness probes. */
+    private void supervise(UnitProcess current, Instant now) {
+        if (UnreadyReports.isStuck(current, now)) {
             stuck(current, now);
         }
-        deployments.tick(now);
-        if (!paused && current.isServing() && processes.replacement().isEmpty()) {
+        if (state() == UnitState.RUNNING && current.isServing()) {
             heal(current, now);
-        } else if (!paused
-                && current.phase() == Phase.STARTING
-                && current.error().endsTheStart(now)) {
+        } else if (current.phase() == Phase.STARTING && current.error().endsTheStart(now)) {
             failed(current, "a memory error during the start", now);
         }
-        unready.reportRecovery(current);
-        if (!paused && !restarts.hasGivenUp() && !processes.isHealing(current)) {
+        if (!restarts.hasGivenUp() && !processes.isHealing(current)) {
             unready.explain(current, now);
         }
-        if (!paused && shouldRun()) {
+        if (shouldRun()) {
             refusals.diagnose(now);
-        }
-        processes.tick(now);
-        deployments.tick(now);
-        if (!shouldRun()) {
-            conditions.cancelPreparation();
-        } else if (current.phase() == Phase.DOWN) {
-            startIfDue((hasRun || mayStart) && restarts.isDue(paused, now), now);
         }
     }
 
@@ -248,7 +258,10 @@ final class UnitStateMachine {
         boolean isDeploying = deployments.isChangingProcesses();
         if (restarts.needsOperator() && !isDeploying) {
             processes.fail("given up; the next start gets the new size");
-        } else if (conditions.areMet(isDue, now)) {
+        return;
+}
+conditions.tick(isDue, now);
+if (conditions.areMet(isDue, now)) {
             hasRun = true;
             restarts.starting(processes.nextStart());
             boolean isSuccessor = isDeploying
@@ -288,14 +301,15 @@ final class UnitStateMachine {
     /** The process accepts requests or does not, after applying the failure threshold of its readiness probe. */
     void readinessProbed(UnitProcess process, boolean ready, Instant now) {
         if (ready && process.phase() == Phase.STARTING) {
-            if (process.awaitsItsOptions(now)) {
+            process.answered(now);
+if (process.awaitsItsOptions(now)) {
                 return;
             }
-            if (memory.grown().yieldTo(process)) {
-                repeatStart(process, now);
-            }
+            enforceOperatorsSize(process, now);
         }
-        if (processes.probed(process, ready, now) && ready) {
+        Phase before = process.phase();
+        processes.probed(process, ready, now);
+        if (before != Phase.READY && process.phase() == Phase.READY) {
             restarts.ready(process, now);
         }
     }
@@ -308,7 +322,14 @@ final class UnitStateMachine {
         } else if (observation.sizesRefused() && !process.sizes().isEmpty()) {
             memory.grown().clear();
             repeatStart(process, now);
-        } else if (process.isJvmCertain(now) && memory.grown().yieldTo(process)) {
+        } else if (process.isJvmCertain(now) ) {
+            enforceOperatorsSize(process, now);
+        }
+    }
+
+    private void enforceOperatorsSize(UnitProcess process, Instant now) {
+        if (memory.grown().overrideOperator(process)) {
+            memory.grown().yieldTo(process);
             repeatStart(process, now);
         }
     }
@@ -395,7 +416,8 @@ final class UnitStateMachine {
         if (wasActive) {
             failed(process, process.failure().orElseThrow(), now);
         }
-        if (processes.remove(process)) {
+        if (processes.all().size() > 1) {
+ processes.remove(process);
             return Optional.empty();
         }
         if (process == missized && shouldRun() && process.manifest().equals(processes.nextManifest())) {

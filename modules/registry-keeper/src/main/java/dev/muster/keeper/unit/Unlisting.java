@@ -53,14 +53,14 @@ final class Unlisting {
                 .replacement()
                 .filter(running -> !isForced
                         && running.old() == process
-                        && running.target().isPresent())
+                        && running.isDeployment())
                 .flatMap(running -> failure(running, publication, waited));
         boolean isUrgent =
                 isForced || (processes.isHealing(process) && publication.state() == Publication.State.AWAITS_ROUTES);
         if (failure.isPresent()) {
             refused = processes.serving() == process ? null : processes.serving();
             processes.abort(failure.get(), now);
-        } else if (publication.state() == Publication.State.DONE
+        } else if (publication.isConfirmed()
                 || (publication.isRefused() && (process == refused || processes.isHealing(process)))
                 || (isUrgent && waited.compareTo(SHORT_WAIT) >= 0)) {
             process.unlisted(now);
@@ -70,7 +70,7 @@ final class Unlisting {
     /** After a switch with an unknown outcome, callers may depend on either process, so both stay. */
     private static Optional<String> failure(Replacement running, Publication publication, Duration waited) {
         return switch (publication.state()) {
-            case DONE -> Optional.empty();
+            case DONE, HIDDEN -> Optional.empty();
             case REFUSED_BY_PROXY, REFUSED_BY_REGISTRY -> Optional.of(publication.text());
             case AWAITS_REGISTRY, AWAITS_ROUTES ->
                 Optional.of(publication.text() + " did not confirm the drain")
