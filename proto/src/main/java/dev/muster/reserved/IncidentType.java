@@ -47,6 +47,10 @@ public enum IncidentType {
     DEPLOYMENT_SUCCEEDED,
     /** The unit keeps its former manifest. */
     DEPLOYMENT_FAILED,
+    /** The keeper has found the file of a known unit invalid at its start. The unit keeps its last good manifest. */
+    MANIFEST_INVALID,
+    /** The keeper stops a process whose start the previous keeper could not store. */
+    UNRECORDED_PROCESS,
     /** The keeper ended between a BEFORE incident and its AFTER incident. */
     INTERRUPTED;
 

@@ -35,6 +35,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The commands of the control socket. Commands refer to units by name and cannot define what the keeper executes. Each
@@ -132,6 +134,8 @@ final class ControlCommands {
         for (Unit unit : units.all()) {
             JsonObject status = unit.status();
             status.addProperty("undefined", units.isUndefined(unit));
+            status.addProperty("unsaved", unit.storageProblem().isPresent());
+            status.addProperty("note", notes(unit, status.get("note").getAsString()));
             all.add(status);
         }
         units.invalid().forEach((unit, problem) -> {
@@ -146,6 +150,17 @@ final class ControlCommands {
         answer.addProperty("registry", registry.get());
         answer.addProperty("shutDown", operations.isShutDown());
         return answer;
+    }
+
+    private String notes(Unit unit, String own) {
+        return Stream.of(
+                        Optional.of(own).filter(note -> !note.isEmpty()),
+                        unit.storageProblem(),
+                        units.fileProblem(unit.manifest().name())
+                                .map(problem -> "it keeps its last good manifest, because its file was invalid when the keeper "
+                                        + "started (correct it, and run 'muster keeper apply'): " + problem))
+                .flatMap(Optional::stream)
+                .collect(Collectors.joining("; "));
     }
 
     private JsonObject updateUnit(JsonObject request, String outcome, Consumer<Unit> change) {
@@ -195,6 +210,7 @@ final class ControlCommands {
         unit.stop();
         JsonObject answer = message(unit.unit() + " is stopped, and stays so");
         answer.addProperty("longestMillis", unit.maxStopTime().toMillis());
+        unit.storageProblem().ifPresent(problem -> answer.addProperty("remark", "the next keeper may start " + unit.unit() + " again: " + problem));
         return answer;
     }
 
@@ -293,7 +309,7 @@ final class ControlCommands {
         if (unit == null) {
             throw new IllegalArgumentException("unit " + name
                     + (units.invalid().containsKey(name)
-                            ? ": its manifest is invalid; see 'muster keeper ps'"
+                            ? ": its manifest is invalid; see 'muster keeper ps', and run 'muster keeper apply' after the repair"
                             : " (expected: one of "
                                     + String.join(
                                             ", ",

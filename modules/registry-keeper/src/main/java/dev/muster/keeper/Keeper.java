@@ -11,7 +11,6 @@ import dev.muster.keeper.incident.ArchiveBounds;
 import dev.muster.keeper.incident.IncidentArchive;
 import dev.muster.keeper.incident.IncidentJournal;
 import dev.muster.keeper.incident.IncidentUploader;
-import dev.muster.keeper.manifest.Manifests;
 import dev.muster.keeper.probe.Prober;
 import dev.muster.keeper.process.Launcher;
 import dev.muster.keeper.process.Processes;
@@ -21,6 +20,7 @@ import dev.muster.keeper.registration.UnitRegistrations;
 import dev.muster.keeper.rollout.HostUnits;
 import dev.muster.keeper.rollout.Operations;
 import dev.muster.keeper.rollout.Shutdown;
+import dev.muster.keeper.rollout.Startup;
 import dev.muster.keeper.unit.KeeperContext;
 import dev.muster.keeper.unit.PortAllocator;
 import dev.muster.keeper.unit.SteadyClock;
@@ -86,7 +86,7 @@ final class Keeper implements AutoCloseable {
         LogGuard guard = new LogGuard(config.data().resolve("log-links"), LogRotation.MAX_BYTES);
         logs = new LogRotation(config.data(), guard);
         journal = IncidentJournal.open(config.data());
-        Manifests manifests = Manifests.read(config.manifests(), config.host());
+        
         UnfinishedIncidents.settle(journal, config.data().resolve("units"));
         MusterClient client = config.endpoints().isEmpty() ? null : connect(config);
         uploader = client == null ? null : new IncidentUploader(journal, client);
@@ -95,17 +95,18 @@ final class Keeper implements AutoCloseable {
                 ? null
                 : new UnitRegistrations(client, KeeperRegistration.key(config.host()), new RegistrationListener());
         KeeperContext context = context(config, guard);
-        manifests.warnings().forEach(warning -> LOG.warn("{}", warning));
+        
         KeeperContext.RegistryAccess access = registryAccess(registrations, client);
-        units = new HostUnits(context, access);
-        operations = new Operations(units, this::leaveRegistry);
+        units = new HostUnits(context, access, config.host());
+ Startup startup = new Startup(config.manifests(), config.host(), units, context);
+        operations = new Operations(units, startup, this::leaveRegistry);
         CompletableFuture.runAsync(
                         () -> {
                             access.setDesired(
                                     KeeperRegistration.NAME,
                                     Optional.of(new UnitRegistrations.DesiredRegistration(
                                             1, KeeperRegistration.of(config), "", KeeperRegistration.REMEDY)));
-                            units.resume(manifests);
+                            startup.resume();
                         },
                         loop)
                 .join();

@@ -40,7 +40,9 @@ record KeeperCheck(Installation.Keeper keeper) implements DoctorCheck {
             String name = UnitView.text(unit, "unit");
             growth(unit, name).ifPresent(findings::add);
             String note = UnitView.text(unit, "note");
-            if (!note.isEmpty() && !UnitView.text(unit, "wanted").equals("false")) {
+            if (UnitView.text(unit, "unsaved").equals("true")) {
+                findings.add(Finding.warning(SUBJECT, "the unit " + name + " of the keeper: " + note, "free or repair the disk of the keeper's data directory"));
+            } else if (!note.isEmpty() && !UnitView.text(unit, "wanted").equals("false")) {
                 findings.add(Finding.warning(
                         SUBJECT,
                         "the unit " + name + " of the keeper is in the phase " + UnitView.text(unit, "phase") + ": "

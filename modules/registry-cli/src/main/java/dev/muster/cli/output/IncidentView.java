@@ -63,6 +63,8 @@ public final class IncidentView {
             case MEMORY_ERROR_WITH_RESTART_AFTER -> "replacement result";
             case MEMORY_ERROR_WITHOUT_RESTART -> "memory error";
             case MEMORY_DIAGNOSED -> "memory diagnosed";
+            case MANIFEST_INVALID -> "invalid manifest";
+            case UNRECORDED_PROCESS -> "unrecorded process";
             case ROUTES_KEPT_BACK -> "routes kept back";
             case NOT_LISTED -> "not listed";
             case DEPLOYMENT_STARTED -> "deployment";

@@ -48,7 +48,7 @@ interface HostFiles {
         }
     };
 
-    /** For the manifest of a running process, whose files may be gone by now. */
+    /** For a manifest whose files may be gone by now, or appear later. Each use of a file checks it. */
     HostFiles ASSUMED = new HostFiles() {
         @Override
         public boolean isProgram(Path file) {

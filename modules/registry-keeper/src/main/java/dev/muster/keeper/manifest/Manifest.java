@@ -69,7 +69,12 @@ public record Manifest(
      * @param host the keeper's host name
      * @param copy the number of the copy, from 1; 0 if the manifest has no key {@code copies}
      */
-    public record Source(String host, String text, int copy) {}
+    public record Source(String host, String text, int copy) {
+        /** The same text for a keeper with this host name. */
+        public Source on(String name) {
+            return new Source(name, text, copy);
+        }
+    }
 
     /**
      * How the programs of a unit are started.

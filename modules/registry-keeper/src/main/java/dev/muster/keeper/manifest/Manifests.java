@@ -43,6 +43,15 @@ public record Manifests(
      * @throws IOException if the folder cannot be read
      */
     public static Manifests read(Path place, String host) throws IOException {
+        return read(place, host, HostFiles.REAL);
+    }
+
+    /** Like {@link #read}, but assumes that the host has the programs, directories, users and files that the manifests name. */
+    public static Manifests parse(Path place, String host) throws IOException {
+        return read(place, host, HostFiles.ASSUMED);
+    }
+
+    private static Manifests read(Path place, String host, HostFiles hostFiles) throws IOException {
         Map<String, Manifest> valid = new TreeMap<>();
         Map<String, String> invalid = new TreeMap<>();
         Map<String, String> misnamed = new TreeMap<>();
@@ -60,7 +69,7 @@ public record Manifests(
                 String unit = unit(name);
                 Problems problems = new Problems(name);
                 try {
-                    List<Manifest> all = readManifest(unit, host, file, problems);
+                    List<Manifest> all = readManifest(unit, host, file, hostFiles, problems);
                     valid.put(unit, all.get(0));
                     copies.put(unit, all);
                     warnings.addAll(problems.warnings().stream().distinct().toList());
@@ -122,7 +131,7 @@ public record Manifests(
         return name.endsWith(ENDING) ? name.substring(0, name.length() - ENDING.length()) : name;
     }
 
-    private static List<Manifest> readManifest(String unit, String host, Path file, Problems problems)
+    private static List<Manifest> readManifest(String unit, String host, Path file, HostFiles hostFiles, Problems problems)
             throws ManifestException {
         try {
             FilePermissionCheck.problem(file).ifPresent(problems::add);
@@ -132,7 +141,7 @@ public record Manifests(
                 problems.add(Files.size(file) + " bytes (expected: up to " + MAX_FILE_BYTES + ")");
             }
             ManifestException.throwIfAny(problems);
-            return ManifestReader.read(unit, host, TextFile.read(file), HostFiles.REAL, problems);
+            return ManifestReader.read(unit, host, TextFile.read(file), hostFiles, problems);
         } catch (UnreadableFileException e) {
             problems.add(e);
             throw new ManifestException(problems.lines());

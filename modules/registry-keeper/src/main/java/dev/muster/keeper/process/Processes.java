@@ -86,6 +86,11 @@ public final class Processes {
                 .toList();
     }
 
+    /** The processes whose environment has a {@code NAME=value} line that matches. */
+    public List<ProcessId> findWithVariable(Predicate<String> line) {
+        return findAll(stat -> proc.environment(stat.id()).stream().anyMatch(line));
+    }
+
     /** The variables with which a process was started, as far as it has not overwritten them. */
     public Map<String, String> environment(ProcessId id) {
         return proc.environment(id.pid()).stream()

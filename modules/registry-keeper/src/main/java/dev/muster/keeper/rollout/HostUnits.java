@@ -5,8 +5,11 @@ import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Manifests;
 import dev.muster.keeper.manifest.RunningManifest;
 import dev.muster.keeper.unit.KeeperContext;
+import dev.muster.keeper.unit.ManifestOrigin;
 import dev.muster.keeper.unit.Unit;
 import dev.muster.keeper.unit.UnitFile;
+import dev.muster.keeper.unit.UnitInstances;
+import dev.muster.reserved.IncidentType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,8 +36,12 @@ public final class HostUnits implements AutoCloseable {
     private final KeeperContext context;
     private final KeeperContext.RegistryAccess registry;
     private final Path folder;
+    private final String host;
     private final Map<String, Unit> units = new LinkedHashMap<>();
     private final Map<String, String> invalid = new TreeMap<>();
+
+    /** What is wrong with each file whose units keep their last good manifest, by the name of the manifest. */
+    private final Map<String, String> fileProblems = new TreeMap<>();
 
     /** The units that have a state file and no supervision. */
     private final Set<String> leftovers = new TreeSet<>();
@@ -42,49 +49,13 @@ public final class HostUnits implements AutoCloseable {
     /** The supervised units that no manifest defines any more. */
     private final Set<String> undefined = new HashSet<>();
 
-    public HostUnits(KeeperContext context, KeeperContext.RegistryAccess registry) throws IOException {
+    public HostUnits(KeeperContext context, KeeperContext.RegistryAccess registry, String host) throws IOException {
+ this.host = host;
         this.context = context;
         this.registry = registry;
         this.folder = context.data().resolve("units");
         leftovers.addAll(UnitFile.unitsIn(folder));
         leftovers.forEach(unit -> UnitFile.portsOf(folder, unit).forEach(context.ports()::reserve));
-    }
-
-    /** Continues with the units of the previous keeper. A surplus copy runs until a rollout removes it, because it may be the one that works. */
-    public void resume(Manifests manifests) {
-        invalid.putAll(manifests.problems());
-        invalid.putAll(manifests.misnamed());
-        manifests.units().stream()
-                .filter(manifest -> !isWithheldCopy(manifest))
-                .toList()
-                .forEach(this::tryToAdd);
-        for (String name : leftovers()) {
-            Manifest last = lastManifest(name);
-            if (invalid.containsKey(name)) {
-                continue;
-            }
-            if (UnitFile.isRemoved(folder, name)) {
-                tryToAdd(last).ifPresent(Unit::remove);
-            } else if (!last.source().equals(UNKNOWN_PROGRAM)
-                    && manifests.units().stream().anyMatch(file -> file.name().equals(last.name()))) {
-                tryToAdd(last).ifPresent(surplus -> undefined.add(name));
-            } else if (!invalid.containsKey(last.name())) {
-                invalid.put(
-                        name,
-                        "its manifest is missing, so its running process is not supervised "
-                                + "(restore the manifest and run 'muster keeper apply', or remove the unit "
-                                + "with --prune)");
-            }
-        }
-        invalid.forEach((unit, problems) -> LOG.error("the keeper does not supervise {}:\n{}", unit, problems));
-    }
-
-    /** Whether only an unfinished rollout would have added this copy. */
-    private boolean isWithheldCopy(Manifest manifest) {
-        return !leftovers.contains(manifest.unit())
-                && leftovers.stream()
-                        .anyMatch(other ->
-                                other.startsWith(manifest.name()) && UnitFile.withholds(folder, other, manifest));
     }
 
     public List<Unit> all() {
@@ -112,6 +83,11 @@ public final class HostUnits implements AutoCloseable {
         return List.copyOf(leftovers);
     }
 
+    /** What is wrong with the file of a manifest, if its units keep their last good manifest for that reason. */
+    public Optional<String> fileProblem(String manifest) {
+        return Optional.ofNullable(fileProblems.get(manifest));
+    }
+
     public boolean isUndefined(Unit unit) {
         return undefined.contains(unit.unit());
     }
@@ -126,32 +102,70 @@ public final class HostUnits implements AutoCloseable {
 
     /** The manifest that a leftover had last. */
     public Manifest lastManifest(String name) {
-        return UnitFile.manifestOf(folder, name)
-                .or(() -> RunningManifest.stored(name, UNKNOWN_PROGRAM))
+        return storedManifest(name).or(() -> RunningManifest.stored(name, UNKNOWN_PROGRAM))
                 .orElseThrow();
+    }
+
+    /** Empty if the state file is damaged, or from a release up to 0.5.0. */
+    Optional<Manifest> storedManifest(String name) {
+        return UnitFile.manifestOf(folder, name, host);
+    }
+
+    void markInvalid(String name, String problem) {
+        invalid.put(name, problem);
+    }
+
+    /** Supervises a leftover with its last good manifest, because its file has this problem. */
+    void fallBack(String name, String problem) {
+        Manifest last = lastManifest(name);
+        Optional<Unit> unit = storedManifest(name).flatMap(stored -> tryToAdd(stored, ManifestOrigin.STORED));
+        if (unit.isPresent()) {
+            invalid.remove(last.name());
+            fileProblems.put(last.name(), problem);
+            LOG.warn("{} keeps its last good manifest, because its file is invalid:\n{}", name, problem);
+        }
+        // The problem may quote the file, and incidents leave the host.
+        String text = last.name() + ".yaml is invalid, so the unit "
+                + (unit.isPresent() ? "keeps its last good manifest" : "is not supervised")
+                + "; see 'muster keeper ps', correct the file, and run 'muster keeper apply'";
+        context.recordIncident(new UnitInstances(last, registry, context.namespace(), false)
+                .incident(IncidentType.MANIFEST_INVALID, name + ".manifest", text));
     }
 
     /** Returns a unit, or supervises a leftover so that it can be stopped. Empty if the name is unknown, or the state file is damaged. */
     public Optional<Unit> recover(String name) {
         if (leftovers.contains(name)) {
-            tryToAdd(lastManifest(name)).ifPresent(recovered -> undefined.add(name));
+            tryToAdd(lastManifest(name), ManifestOrigin.STORED).ifPresent(recovered -> undefined.add(name));
         }
         return find(name);
     }
 
     /** Supervises a leftover with its last manifest, or else with this one. */
     void adopt(Manifest manifest) throws IOException {
-        var unused = add(UnitFile.manifestOf(folder, manifest.unit()).orElse(manifest));
+        var unused = add(storedManifest(manifest.unit()).orElse(manifest), ManifestOrigin.STORED);
     }
 
     /** Supervises a unit from its state file on. It replaces a unit with the same name. */
     Unit add(Manifest manifest) throws IOException {
+ return add(manifest, ManifestOrigin.FILE);
+ }
+
+ private Unit add(Manifest manifest, ManifestOrigin origin) throws IOException {
         String name = manifest.unit();
-        Unit unit = Unit.resume(manifest, context, registry);
+        Unit unit = Unit.resume(manifest, origin, context, registry);
         Optional.ofNullable(units.put(name, unit)).ifPresent(Unit::close);
         leftovers.remove(name);
         invalid.remove(name);
         return unit;
+    }
+
+    /** Applies the policies of a manifest at once, and its other keys at the next start. */
+    void load(Unit unit, Manifest manifest) throws IOException {
+        if (manifest.hasProcess()) {
+            unit.deployer().orElseThrow().load(manifest);
+        } else if (!manifest.equals(unit.manifest())) {
+            var unused = add(manifest);
+        }
     }
 
     /** The folder was read again. */
@@ -160,14 +174,17 @@ public final class HostUnits implements AutoCloseable {
                 .removeIf(name -> !leftovers.contains(name)
                         && !manifests.problems().containsKey(name)
                         && !manifests.misnamed().containsKey(name));
+        fileProblems.keySet().retainAll(manifests.problems().keySet());
         undefined.clear();
         undefined.addAll(units.keySet());
+        fileProblems.keySet().forEach(name -> named(name).forEach(unit -> undefined.remove(unit.unit())));
         manifests.units().forEach(manifest -> undefined.remove(manifest.unit()));
     }
 
-    private Optional<Unit> tryToAdd(Manifest manifest) {
+    /** A unit that cannot be supervised becomes invalid. */
+ Optional<Unit> tryToAdd(Manifest manifest, ManifestOrigin origin) {
         try {
-            return Optional.of(add(manifest));
+            return Optional.of(add(manifest, origin));
         } catch (IOException e) {
             invalid.put(manifest.unit(), String.valueOf(e.getMessage()));
             return Optional.empty();
@@ -178,7 +195,17 @@ public final class HostUnits implements AutoCloseable {
     Stream<Unit> awaitedBy(Manifest manifest) {
         return manifest.after().isEmpty() && manifest.launch().before().isEmpty()
                 ? Stream.empty()
-                : units.values().stream().filter(unit -> unit.manifest().precedes(manifest) && !unit.isReadyOrEnded());
+                : units.values().stream().filter(unit -> unit.manifest().precedes(manifest) && !unit.isReadyOrEnded() && !awaits(unit.manifest(), manifest));
+    }
+
+    /** Stored manifests and files can form a cycle, whose units would wait for each other for ever. */
+    private boolean awaits(Manifest waiting, Manifest awaited) {
+        Set<String> reached = new HashSet<>(waiting.after());
+        for (int known = 0; known < reached.size(); ) {
+            known = reached.size();
+            List.copyOf(reached).forEach(name -> named(name).forEach(unit -> reached.addAll(unit.manifest().after())));
+        }
+        return !waiting.name().equals(awaited.name()) && reached.contains(awaited.name());
     }
 
     public void tick() {

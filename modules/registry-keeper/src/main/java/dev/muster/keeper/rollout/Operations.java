@@ -18,13 +18,15 @@ public final class Operations {
     private static final int REMEMBERED = 16;
 
     private final HostUnits units;
+    private final Startup startup;
     private final Supplier<CompletableFuture<?>> leaveRegistry;
     private final Map<String, Rollout> rollouts = new LinkedHashMap<>();
     private Optional<Shutdown> shutdown = Optional.empty();
 
     /** See {@link Shutdown} for {@code leaveRegistry}. */
-    public Operations(HostUnits units, Supplier<CompletableFuture<?>> leaveRegistry) {
+    public Operations(HostUnits units, Startup startup, Supplier<CompletableFuture<?>> leaveRegistry) {
         this.units = units;
+ this.startup = startup;
         this.leaveRegistry = leaveRegistry;
     }
 
@@ -85,6 +87,9 @@ public final class Operations {
     public void tick(Instant now) {
         rollouts.values().forEach(rollout -> rollout.tick(now));
         shutdown.ifPresent(Shutdown::tick);
+ if (!isShutDown() && !isBusy()) {
+ startup.tick(now);
+ }
     }
 
     private Stream<UnitDeployer> deployers() {

@@ -233,7 +233,7 @@ public final class Rollout {
         if (change.verb() == PlannedChange.Verb.REPLACE) {
             return guard(unit, Optional.of(next), now, guard -> deploy(unit, next, false, guard));
         }
-        load(unit, next);
+        units.load(unit, next);
         if (change.verb() == PlannedChange.Verb.UPDATE) {
             say("has the new manifest, and " + change.way());
         }
@@ -245,7 +245,7 @@ public final class Rollout {
         Unit unit = units.find(former.unit()).orElseThrow();
         Publication publication = unit.publication();
         if (publication.isRefusedByRegistry() && !isForced) {
-            load(unit, former);
+            units.load(unit, former);
             return new Failed(publication.text() + "; the unit keeps its former manifest");
         }
         if (!publication.isPending()) {
@@ -254,13 +254,7 @@ public final class Rollout {
         return now.isBefore(since.plus(StopGuard.REGISTRY_TIMEOUT)) ? step : done("its new id is not confirmed by " + publication.text());
     }
 
-    private void load(Unit unit, Manifest manifest) throws IOException {
-        if (manifest.hasProcess()) {
-            unit.deployer().orElseThrow().load(manifest);
-        } else if (!manifest.equals(unit.manifest())) {
-            var unused = units.add(manifest);
-        }
-    }
+    
 
     private RolloutStep start(Manifest manifest, Instant now) throws IOException {
         Optional<Unit> awaited = units.awaitedBy(manifest)

@@ -44,7 +44,7 @@ final class EarlierUnitFile {
                 details(stored.serving(), phase, stored, manifest, context),
                 null,
                 null,
-                new UnitFile.Lifecycle(null, null, stored.slot(), false));
+                new UnitFile.Lifecycle(null, null, stored.slot(), false, 0));
     }
 
     private static ProcessRecord.Details details(

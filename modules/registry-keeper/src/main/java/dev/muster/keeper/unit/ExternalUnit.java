@@ -114,6 +114,11 @@ final class ExternalUnit implements Unit {
     }
 
     @Override
+    public Optional<String> storageProblem() {
+        return file.problem();
+    }
+
+    @Override
     public JsonObject status() {
         // A note means that somebody has to act: the doctor warns of it.
         String note = state.phase() == Phase.UNREADY
@@ -151,6 +156,9 @@ final class ExternalUnit implements Unit {
     @Override
     public void tick(boolean mayStart) {
         state.tick(mayStart && !isSuspended, now());
+ if (file.problem().isPresent()) {
+ save();
+ }
         publish();
         if (state.isProbed()) {
             periodic.probeIfDue(
@@ -265,8 +273,7 @@ final class ExternalUnit implements Unit {
     private void save() {
         // A process from an earlier manifest stays on record. If argv returns, it is adopted and not started twice.
         UnitRecord record = toRecord(state.storedPhase(), file.content().memo().process(), null);
-        try {
-            file.write(new UnitFile.Content(
+        file.write(new UnitFile.Content(
                     record,
                     ports,
                     claim,
@@ -277,10 +284,7 @@ final class ExternalUnit implements Unit {
                     null,
                     null,
                     new UnitFile.Lifecycle(
-                            new UnitManifests(manifest, null, false).toRecord(), null, SLOT, isRemoved)));
-        } catch (IOException e) {
-            LOG.error("cannot write the state of {}; the next keeper process will not know it", unit(), e);
-        }
+                            new UnitManifests(manifest, null, false).toRecord(), null, SLOT, isRemoved, 0)));
     }
 
     private UnitRecord toRecord(Phase phase, @Nullable ProcessId process, @Nullable String note) {

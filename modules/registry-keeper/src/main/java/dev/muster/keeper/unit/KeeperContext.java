@@ -85,7 +85,12 @@ public record KeeperContext(
 
     /** The value of {@link Launcher#MARK_VARIABLE} for a start. */
     String marker(String unit, long start) {
-        return journal.name() + "/" + unit + "/" + start;
+        return markerPrefix(unit) + start;
+    }
+
+    /** What the marks of all starts of a unit begin with. */
+    String markerPrefix(String unit) {
+        return journal.name() + "/" + unit + "/";
     }
 
     /** The processes that descend from a start, the oldest one first. */
@@ -94,7 +99,7 @@ public record KeeperContext(
     }
 
     /** Appends an incident to the journal and notifies the uploader. */
-    void recordIncident(Incident incident) {
+    public void recordIncident(Incident incident) {
         try {
             onIncident.accept(journal.append(incident));
         } catch (IOException e) {

@@ -36,6 +36,7 @@ final class RestartPolicy {
     private final Consumer<Action> actions;
     private List<Instant> restarts;
     private boolean gaveUp;
+    private boolean hasFailedToLaunch;
     private @Nullable String cause;
     private Instant nextStart = Instant.EPOCH;
     private Instant endedAt;
@@ -82,7 +83,7 @@ final class RestartPolicy {
     }
 
     void starting(long start) {
-        if (cause != null && !gaveUp) {
+        if (cause != null && !gaveUp && manifest.get().restart().budget() > 0) {
             announced = start;
             recordIncident(
                     manifest.get().kind().beforeRestart(),
@@ -128,6 +129,28 @@ final class RestartPolicy {
         if (!gaveUp) {
             recordIncident(IncidentType.PROCESS_HUNG, next, reason);
         }
+    }
+
+    boolean hasFailedToLaunch() {
+        return hasFailedToLaunch;
+    }
+
+    void launched() {
+        hasFailedToLaunch = false;
+    }
+
+    /** A budget of 0 forbids restarts, but not the retry of a program that has never begun to run. */
+    void launchFailed(String reason, long next, Instant now) {
+        if (manifest.get().restart().budget() > 0) {
+            schedule(reason, next, false, now);
+        } else {
+            if (!hasFailedToLaunch) {
+                recordIncident(IncidentType.CRASH_LOOP_BACKOFF, next, reason + "; tried every " + format(maxRetryDelay()));
+            }
+            cause = reason;
+            nextStart = now.plus(gaveUpRetryDelay());
+        }
+        hasFailedToLaunch = true;
     }
 
     void dataRefused(String reason, long next) {

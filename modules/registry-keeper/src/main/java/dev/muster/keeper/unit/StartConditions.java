@@ -43,14 +43,17 @@ final class StartConditions {
     void tick(boolean isDue, Instant now) {
         if (deployments.running().isPresent()) {
             cancelPreparation();
-        } else if (isDue) {
+        } else if (isDue && !processes.areStartsBlocked()) {
             prepare(now);
         }
     }
 
     /** Whether the process starts now. {@code isDue} is the answer of the restart policy and of the dependencies. */
     boolean areMet(boolean isDue, Instant now) {
-        if (!deployments.isChangingProcesses()) {
+        if (processes.areStartsBlocked()) {
+ return false;
+ }
+if (!deployments.isChangingProcesses()) {
             return isDue && manifests.isPrepared();
         }
         boolean isTarget = processes.replacement().filter(Replacement::isDeployment).isPresent();

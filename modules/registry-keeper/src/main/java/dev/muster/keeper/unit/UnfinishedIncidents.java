@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit;
 
+import dev.muster.config.FileProblem;
 import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.incident.IncidentJournal;
 import dev.muster.reserved.IncidentType;
@@ -15,9 +16,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Completes the journal of a keeper that has ended at any moment. Stateless. */
 public final class UnfinishedIncidents {
+    private static final Logger LOG = LoggerFactory.getLogger(UnfinishedIncidents.class);
+
     private UnfinishedIncidents() {}
 
     /**
@@ -31,7 +36,12 @@ public final class UnfinishedIncidents {
         UnitFile.unitsIn(folder).forEach(unit -> files.put(unit, UnitFile.peek(folder, unit)));
         for (Incident incident :
                 missing(journal.newest(Integer.MAX_VALUE, each -> true), files, System.currentTimeMillis())) {
-            journal.append(incident);
+            try {
+ journal.append(incident);
+ } catch (IOException e) {
+ // The units need their keeper even if its disk is full.
+ LOG.error("cannot append the incident {} to the journal: {}", incident.id(), FileProblem.reason(e));
+ }
         }
     }
 

@@ -20,10 +20,10 @@ public sealed interface Unit extends AutoCloseable permits UnitKeeper, ExternalU
     String SECOND_INSTANCE = "+2";
 
     /** Continues with the state that the previous keeper process stored. */
-    static Unit resume(Manifest manifest, KeeperContext context, KeeperContext.RegistryAccess registry)
+    static Unit resume(Manifest manifest, ManifestOrigin origin, KeeperContext context, KeeperContext.RegistryAccess registry)
             throws IOException {
         return manifest.hasProcess()
-                ? UnitKeeper.resume(manifest, context, registry)
+                ? UnitKeeper.resume(manifest, origin, context, registry)
                 : new ExternalUnit(manifest, context, registry);
     }
 
@@ -55,6 +55,9 @@ public sealed interface Unit extends AutoCloseable permits UnitKeeper, ExternalU
 
     /** Empty for a unit without a process. */
     Optional<UnitDeployer> deployer();
+
+    /** Why the last change of the unit's state is not on the disk; empty if it is. */
+    Optional<String> storageProblem();
 
     /** The values that no output may show. */
     List<String> secrets();

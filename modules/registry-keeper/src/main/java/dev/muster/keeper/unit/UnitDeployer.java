@@ -57,6 +57,11 @@ public final class UnitDeployer {
         return !machine.serving().variables().orElse(digest).equals(digest);
     }
 
+    /** See {@link UnitStateMachine#hasFailedToLaunch}. */
+    public boolean hasFailedToLaunch() {
+        return machine.hasFailedToLaunch();
+    }
+
     /** Applies the policies of a manifest at once, and its other keys at the next start. */
     public void load(Manifest manifest) {
         deployments.load(manifest);

@@ -2,6 +2,7 @@
 package dev.muster.keeper.unit;
 
 import com.google.gson.Gson;
+import dev.muster.config.FileProblem;
 import dev.muster.keeper.disk.ChecksummedFile;
 import dev.muster.keeper.disk.DamagedFileException;
 import dev.muster.keeper.incident.Incident;
@@ -15,15 +16,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The file with the persistent state of one unit. Replaced atomically. Not thread-safe. */
 public final class UnitFile {
     public static final String ENDING = ".state";
 
+    private static final Logger LOG = LoggerFactory.getLogger(UnitFile.class);
     private static final Gson JSON = new Gson();
 
     private final Path path;
     private Content content;
+    private Optional<String> problem = Optional.empty();
 
     /**
      * The content of the file. Immutable.
@@ -63,7 +68,7 @@ public final class UnitFile {
         }
 
         UnitProcesses.Stored processes() {
-            return new UnitProcesses.Stored(serving(), memo.phase(), second, replacement, deployment().map(Deployment.Stored::lastStart).orElse(0L));
+            return new UnitProcesses.Stored(serving(), memo.phase(), second, replacement, Math.max(lifecycle == null ? 0 : lifecycle.lastStart(), deployment().map(Deployment.Stored::lastStart).orElse(0L)));
         }
 
         /** Up to release 0.5.0, each replacement changed the id. A unit keeps the one that it had last. */
@@ -85,12 +90,13 @@ public final class UnitFile {
      *
      * @param logSlot the slot of the serving process; the second process has the other one
      * @param isRemoved whether the keeper forgets the unit when its process has ended
+     * @param lastStart the number of the last start, also of a successor that has failed; 0 up to release 0.6.0
      */
     record Lifecycle(
             UnitManifests.@Nullable Stored manifests,
             Deployment.@Nullable Stored deployment,
             int logSlot,
-            boolean isRemoved) {}
+            boolean isRemoved, long lastStart) {}
 
     private UnitFile(Path path, Content content) {
         this.path = path;
@@ -126,10 +132,10 @@ public final class UnitFile {
     }
 
     /** The manifest that a unit had last; empty if it has no file, or one of a release up to 0.5.0. */
-    public static Optional<Manifest> manifestOf(Path folder, String unit) {
+    public static Optional<Manifest> manifestOf(Path folder, String unit, String host) {
         return Optional.ofNullable(peek(folder, unit).lifecycle())
                 .map(Lifecycle::manifests)
-                .flatMap(stored -> stored.parse(unit));
+                .flatMap(stored -> stored.on(host).parse(unit));
     }
 
     /** Whether the deployment of this file was begun for the unit, and has not succeeded. */
@@ -168,12 +174,27 @@ public final class UnitFile {
         return content;
     }
 
-    /** Replaces the content. The new content is durable when this method returns. */
-    void write(Content newContent) throws IOException {
-        if (newContent.equals(content)) {
+    /** Why the last content is not on the disk; empty if it is. */
+    Optional<String> problem() {
+        return problem;
+    }
+
+    /** Replaces the content durably, or notes the {@link #problem}. A unit has to run even if the keeper's disk is full. */
+    void write(Content newContent) {
+        if (newContent.equals(content) && problem.isEmpty()) {
             return;
         }
-        ChecksummedFile.replace(path, JSON.toJson(newContent));
-        content = newContent;
+        try {
+            ChecksummedFile.replace(path, JSON.toJson(newContent));
+            content = newContent;
+            problem.ifPresent(former -> LOG.info("{} is written again", path));
+            problem = Optional.empty();
+        } catch (IOException e) {
+            String text = "its state cannot be written to " + path + ": " + FileProblem.reason(e);
+            if (problem.isEmpty()) {
+                LOG.error("a unit is supervised, but {}", text);
+            }
+            problem = Optional.of(text);
+        }
     }
 }

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Registers the one instance of a unit, as the manifest of one process describes it. Confined to the keeper's event loop. */
-final class UnitInstances {
+public final class UnitInstances {
 
     private static final String SECOND_ID_SUFFIX = ".2";
     private static final String REMEDY =
@@ -29,7 +29,7 @@ final class UnitInstances {
     private final boolean hasSecondId;
 
     /** {@code namespace} is the default for manifests that do not set one. */
-    UnitInstances(Manifest manifest, KeeperContext.RegistryAccess registry, String namespace, boolean hasSecondId) {
+    public UnitInstances(Manifest manifest, KeeperContext.RegistryAccess registry, String namespace, boolean hasSecondId) {
         this.hasSecondId = hasSecondId;
         this.manifest = manifest;
         this.registry = registry;
@@ -107,7 +107,7 @@ final class UnitInstances {
         return confirmed.get().isHidden() ? Publication.HIDDEN : Publication.DONE;
     }
 
-    Incident incident(IncidentType type, String id, String text) {
+    public Incident incident(IncidentType type, String id, String text) {
         Listing listing = manifest.listing().orElse(null);
         return new Incident(
                 0,

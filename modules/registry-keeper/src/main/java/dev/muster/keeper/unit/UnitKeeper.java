@@ -5,6 +5,7 @@ import com.google.gson.JsonObject;
 import dev.muster.client.InstanceStatus;
 import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.process.ProcessId;
 import dev.muster.keeper.process.Processes;
 import dev.muster.keeper.unit.Action.Step;
 import dev.muster.reserved.IncidentType;
@@ -42,20 +43,22 @@ final class UnitKeeper implements Unit {
     private final UnitSecrets secrets = new UnitSecrets();
     private final UnitDeployer deployer;
     private final BeforeCommand before;
+    private final UnrecordedProcesses unrecorded;
     private final Map<UnitProcess, ProcessObserver> observers = new HashMap<>();
     private boolean mayStart;
 
     private boolean isClosed;
 
-    private UnitKeeper(Manifest manifest, KeeperContext context, KeeperContext.RegistryAccess registry)
+    private UnitKeeper(Manifest manifest, ManifestOrigin origin, KeeperContext context, KeeperContext.RegistryAccess registry)
             throws IOException {
 
         this.context = context;
         this.registry = registry;
         this.file = UnitFile.open(context.data().resolve("units"), manifest.unit());
+        this.unrecorded = new UnrecordedProcesses(manifest.unit(), context);
         Processes host = context.processes();
         this.machine = new UnitStateMachine(
-                manifest,
+                manifest, origin,
                 EarlierUnitFile.complete(file.content(), manifest, context),
                 new HostFacts(host.bootId(), host.totalMemory(), host::availableMemory, context.random()),
                 context.clock().instant());
@@ -71,9 +74,9 @@ final class UnitKeeper implements Unit {
     }
 
     /** Resumes the supervision of a unit with the state that the previous keeper process stored. */
-    static UnitKeeper resume(Manifest manifest, KeeperContext context, KeeperContext.RegistryAccess registry)
+    static UnitKeeper resume(Manifest manifest, ManifestOrigin origin, KeeperContext context, KeeperContext.RegistryAccess registry)
             throws IOException {
-        UnitKeeper keeper = new UnitKeeper(manifest, context, registry);
+        UnitKeeper keeper = new UnitKeeper(manifest, origin, context, registry);
         try {
             for (UnitProcess process : keeper.machine.processes()) {
                 keeper.observer(process).adopt();
@@ -82,10 +85,22 @@ final class UnitKeeper implements Unit {
             keeper.close();
             throw e;
         }
+        keeper.stopUnrecorded();
         UnitFile.Content stored = keeper.file.content();
         keeper.act();
         keeper.removeSecondInstance(stored);
         return keeper;
+    }
+
+    private void stopUnrecorded() {
+        List<ProcessId> found = unrecorded.stop(manifest(), machine.firstOwnStart(), processIds());
+        if (!found.isEmpty()) {
+            machine.unrecordedFound(found);
+        }
+    }
+
+    private List<ProcessId> processIds() {
+        return machine.processes().stream().flatMap(process -> process.id().stream()).toList();
     }
 
     private void removeSecondInstance(UnitFile.Content stored) {
@@ -104,8 +119,7 @@ final class UnitKeeper implements Unit {
 
     @Override
     public boolean isReadyOrEnded() {
-        UnitRecord state = machine.summary();
-        return state.phase() == Phase.READY || state.gaveUp() || (state.phase() == Phase.DOWN && !state.wanted());
+        return isReady() || machine.summary().gaveUp() || machine.state() == UnitState.STOPPED;
     }
 
     @Override
@@ -120,7 +134,7 @@ final class UnitKeeper implements Unit {
 
     @Override
     public boolean isDown() {
-        return machine.serving().phase() == Phase.DOWN && !before.isRunning();
+        return machine.serving().phase() == Phase.DOWN && !before.isRunning() && !unrecorded.areRunning();
     }
 
     @Override
@@ -152,6 +166,11 @@ final class UnitKeeper implements Unit {
     }
 
     @Override
+    public Optional<String> storageProblem() {
+        return file.problem();
+    }
+
+    @Override
     public JsonObject status() {
         UnitProcess serving = machine.serving();
         JsonObject status = UnitStatus.of(
@@ -168,6 +187,10 @@ final class UnitKeeper implements Unit {
             status.addProperty("service", key.service());
             status.addProperty("id", key.id());
         });
+        if (unrecorded.areRunning() && serving.phase() == Phase.DOWN) {
+            // The command stop waits for the phase "down".
+            status.addProperty("phase", "stopping");
+        }
         status.addProperty("deployment", deployer.isDeploying() ? deployer.progress() : "");
         status.addProperty(
                 "announcing",
@@ -210,6 +233,10 @@ final class UnitKeeper implements Unit {
     @Override
     public void tick(boolean dependenciesAreReady) {
         mayStart = dependenciesAreReady;
+ unrecorded.tick(now());
+ if (!unrecorded.areRunning()) {
+ machine.unrecordedExited();
+ }
         if (machine.deployments().awaitsPublication()) {
             machine.deployments().published(publication(), now());
         }
@@ -321,11 +348,10 @@ final class UnitKeeper implements Unit {
     }
 
     private void save(List<Incident> incidents) {
-        try {
-            file.write(machine.toContent(incidents));
-        } catch (IOException e) {
-            LOG.error("cannot write the state of {}; the next keeper process will not know it", unit(), e);
-        }
+        file.write(machine.toContent(incidents));
+ if (file.problem().isPresent()) {
+ processIds().forEach(unrecorded::note);
+ }
     }
 
     private void execute(Action action) {

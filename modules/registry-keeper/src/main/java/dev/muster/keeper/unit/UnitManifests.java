@@ -22,6 +22,11 @@ final class UnitManifests {
      */
     record Stored(
             Manifest.Source loaded, Manifest.Source process, Manifest.@Nullable Source withheld, String prepared) {
+        /** The host may have been renamed since. */
+        Stored on(String host) {
+            return new Stored(loaded.on(host), process.on(host), withheld == null ? null : withheld.on(host), prepared);
+        }
+
         Optional<Manifest> parse(String unit) {
             return RunningManifest.stored(unit, loaded).map(policies -> RunningManifest.of(process, policies));
         }
@@ -32,13 +37,14 @@ final class UnitManifests {
     private Manifest.@Nullable Source withheld;
     private String prepared = "";
 
-    /** {@code file} is what the keeper has read at its start. */
-    UnitManifests(Manifest file, @Nullable Stored stored, boolean isDeploying) {
+    /** {@code file} is what the keeper has read at its start. It is ignored with {@code keepsStored}. */
+    UnitManifests(Manifest file, @Nullable Stored record, boolean keepsStored) {
         inForce = file;
         loaded = file.source();
-        if (stored != null) {
+        if (record != null) {
+ Stored stored = record.on(file.source().host());
             prepared = stored.prepared();
-            Optional<Manifest> former = isDeploying || file.source().equals(stored.withheld())
+            Optional<Manifest> former = keepsStored || file.source().equals(stored.withheld())
                     ? stored.parse(file.unit())
                     : Optional.empty();
             if (former.isPresent()) {

@@ -38,6 +38,9 @@ final class UnitProcesses {
     private @Nullable Replacement replacement;
     private long lastStart;
 
+    /** Whether a process that the unit's file does not name may still run. */
+    private boolean areStartsBlocked;
+
     /**
      * Continues from the unit's file.
      *
@@ -139,6 +142,14 @@ final class UnitProcesses {
         return replacement().flatMap(Replacement::target).orElse(manifests.inForce());
     }
 
+    boolean areStartsBlocked() {
+        return areStartsBlocked;
+    }
+
+    void blockStarts(boolean blocked) {
+        areStartsBlocked = blocked;
+    }
+
     long nextStart() {
         return lastStart + 1;
     }
@@ -183,7 +194,7 @@ final class UnitProcesses {
 
     private void advance(Replacement running, Instant now) {
         UnitProcess old = running.old();
-        switch (ReplacementStep.of(old, successor, overlaps(running), running.isDue(now))) {
+        switch (ReplacementStep.of(old, successor, overlaps(running), running.isDue(now) && !areStartsBlocked)) {
             case START -> {
                 UnitProcess next = launch(nextStart(), 1 - old.slot(), Map.of(), now);
                 next.standBy();

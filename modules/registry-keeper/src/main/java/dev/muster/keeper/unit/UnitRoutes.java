@@ -2,18 +2,27 @@
 package dev.muster.keeper.unit;
 
 import dev.muster.client.ServiceSnapshot;
+import dev.muster.client.ServiceView;
+import dev.muster.config.FileProblem;
 import dev.muster.keeper.edge.Routes;
 import dev.muster.keeper.manifest.Manifest;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A unit in its role as a proxy. Its routes follow its active manifest. Confined to the keeper's event loop. */
 final class UnitRoutes implements Routes.Proxy, AutoCloseable {
+    private static final Duration OPEN_RETRY = Duration.ofSeconds(5);
+
     private final UnitStateMachine machine;
     private final KeeperContext context;
     private final KeeperContext.RegistryAccess registry;
@@ -22,6 +31,11 @@ final class UnitRoutes implements Routes.Proxy, AutoCloseable {
     private List<Manifest.Route> definitions;
     private Routes routes;
     private boolean isStale;
+
+    /** Why the routes of {@link #definitions} could not be opened. A template or a directory may appear later. */
+    private Optional<String> problem = Optional.empty();
+
+    private Instant retryAt = Instant.MAX;
 
     /** Worker threads run them. */
     private volatile @Nullable UnitPrograms programs;
@@ -38,13 +52,14 @@ final class UnitRoutes implements Routes.Proxy, AutoCloseable {
         this.registry = registry;
         this.activePrograms = activePrograms;
         this.onRejection = onRejection;
-        this.definitions = machine.activeManifest().routes();
-        this.routes = open();
+        this.definitions = List.of();
+ this.routes = open();
+ reopen(machine.activeManifest().routes());
     }
 
     void tick() {
         List<Manifest.Route> wanted = machine.activeManifest().routes();
-        if (!routes.isBusy() && (isStale || !wanted.equals(definitions))) {
+        if (!routes.isBusy() && (isStale || !wanted.equals(definitions) || context.clock().instant().isAfter(retryAt))) {
             reopen(wanted);
         }
         if (!definitions.isEmpty() && (isRunning() || machine.serving().phase() == Phase.DOWN)) {
@@ -55,7 +70,7 @@ final class UnitRoutes implements Routes.Proxy, AutoCloseable {
 
     /** Reads the templates again. */
     void refresh() {
-        isStale = definitions.stream().anyMatch(route -> route.template().isPresent());
+        isStale = problem.isPresent() || definitions.stream().anyMatch(route -> route.template().isPresent());
     }
 
     boolean haveFilesOf(Manifest manifest) {
@@ -63,7 +78,7 @@ final class UnitRoutes implements Routes.Proxy, AutoCloseable {
     }
 
     List<Routes.State> states() {
-        return routes.states();
+        return problem.map(text -> definitions.stream().map(route -> new Routes.State(route.name(), route.service(), Optional.empty(), text)).toList()).orElseGet(routes::states);
     }
 
     private void reopen(List<Manifest.Route> wanted) {
@@ -73,24 +88,44 @@ final class UnitRoutes implements Routes.Proxy, AutoCloseable {
         try {
             routes = open();
             former.close();
+            problem = Optional.empty();
+            retryAt = Instant.MAX;
         } catch (IOException e) {
-            routesRejected(
-                    "the routes of the new manifest cannot be opened, and the previous ones stay: " + e.getMessage());
+            String text = "the routes cannot be opened, and the previous ones stay: " + FileProblem.text(e);
+            if (problem.isEmpty()) {
+                routesRejected(text);
+            }
+            problem = Optional.of(text);
+            retryAt = context.clock().instant().plus(OPEN_RETRY);
         }
     }
 
     private Routes open() throws IOException {
         String unit = machine.activeManifest().unit();
+        Path copies = context.data().resolve("routes").resolve(unit);
+        if (!definitions.isEmpty()) {
+            Files.createDirectories(copies);
+        }
+        List<ServiceView> views = new ArrayList<>();
+        try {
         Routes opened = new Routes(
                 definitions,
-                Files.createDirectories(context.data().resolve("routes").resolve(unit)),
-                route -> registry.view(route.namespace(), route.service()),
+                copies,
+                route -> {
+                    Optional<ServiceView> view = registry.view(route.namespace(), route.service());
+                    view.ifPresent(views::add);
+                    return view;
+                },
                 this,
                 context.clock(),
                 context.workers(),
                 context.loop());
         context.proxies().put(unit, opened);
         return opened;
+        } catch (IOException e) {
+            views.forEach(ServiceView::close);
+            throw e;
+        }
     }
 
     @Override

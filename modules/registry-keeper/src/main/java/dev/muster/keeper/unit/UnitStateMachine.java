@@ -7,12 +7,15 @@ import dev.muster.keeper.manifest.RunningManifest;
 import dev.muster.keeper.memory.MemoryOption;
 import dev.muster.keeper.memory.Observation;
 import dev.muster.keeper.process.Exit;
+import dev.muster.keeper.process.ProcessId;
+import dev.muster.reserved.IncidentType;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,14 +59,14 @@ final class UnitStateMachine {
     private @Nullable UnitProcess missized;
 
     /** Continues from the unit's file. The caller reports each stored process as {@link #adopted} or {@link #vanished}. */
-    UnitStateMachine(Manifest manifest, UnitFile.Content stored, HostFacts host, Instant now) {
+    UnitStateMachine(Manifest manifest, ManifestOrigin origin, UnitFile.Content stored, HostFacts host, Instant now) {
         boot = host.boot();
         hasSecondId = stored.hasSecondId();
         Optional<Manifest> target = stored.deployment()
                 .map(deployment -> RunningManifest.stored(manifest.unit(), deployment.target())
                         .orElse(manifest));
         UnitFile.Lifecycle lifecycle = stored.lifecycle();
-        manifests = new UnitManifests(manifest, lifecycle == null ? null : lifecycle.manifests(), target.isPresent());
+        manifests = new UnitManifests(manifest, lifecycle == null ? null : lifecycle.manifests(), target.isPresent() || origin == ManifestOrigin.STORED);
         restarts = new RestartPolicy(manifests::inForce, stored.memo(), host, actions::add, now);
         refusals = new RefusedErrors(restarts::hasGivenUp, actions::add);
         memory = new MemoryHealing(manifests::inForce, stored.memory(), refusals, host, actions::add, now);
@@ -107,7 +110,7 @@ final class UnitStateMachine {
                         manifests.toRecord(),
                         deployments.running().map(Deployment::toRecord).orElse(null),
                         first.slot(),
-                        deployments.isRemoved()));
+                        deployments.isRemoved(), processes.nextStart() - 1));
     }
 
     /** The state for operators. */
@@ -129,6 +132,11 @@ final class UnitStateMachine {
                 pausedUntil.toEpochMilli(),
                 cause.orElse(null),
                 boot);
+    }
+
+    /** The lowest number of a start that the unit's file did not have when this keeper read it. */
+    long firstOwnStart() {
+        return firstOwnStart;
     }
 
     /** See {@link UnitProcesses#serving}. */
@@ -168,6 +176,11 @@ final class UnitStateMachine {
     /** Whether this keeper starts the unit if it has no process. */
     boolean shouldRun() {
         return wanted && !isSuspended && !deployments.isRemoved();
+    }
+
+    /** Whether the unit has no process because the host lacked something for the last start. */
+    boolean hasFailedToLaunch() {
+        return serving().phase() == Phase.DOWN && restarts.hasFailedToLaunch();
     }
 
     UnitState state() {
@@ -271,6 +284,18 @@ if (conditions.areMet(isDue, now)) {
         }
     }
 
+    /** Processes of starts that the previous keeper could not store are running. No process is started beside them. */
+    void unrecordedFound(List<ProcessId> found) {
+        processes.blockStarts(true);
+        actions.add(new Action.RecordIncident(IncidentType.UNRECORDED_PROCESS, Long.toString(firstOwnStart),
+                "stopping pid " + found.stream().map(id -> Long.toString(id.pid())).collect(Collectors.joining(", "))
+                        + ", because the previous keeper could not store its start"));
+    }
+
+    void unrecordedExited() {
+        processes.blockStarts(false);
+    }
+
     void adopted(UnitProcess process) {
         hasRun = true;
         process.adopted();
@@ -288,14 +313,19 @@ if (conditions.areMet(isDue, now)) {
     }
 
     void started(UnitProcess process, Instant now) {
+ restarts.launched();
         process.publish();
         if (!process.hasProbe()) {
             readinessProbed(process, true, now);
         }
     }
 
+    /** The program could not be launched, so nothing has run. */
     void startFailed(UnitProcess process, String problem, Instant now) {
-        ended(process, problem, now).ifPresent(reason -> scheduleRestart(reason, now));
+        ended(process, problem, now).ifPresent(reason -> {
+            restarts.abandon(reason);
+            restarts.launchFailed(reason, processes.nextStart(), now);
+        });
     }
 
     /** The process accepts requests or does not, after applying the failure threshold of its readiness probe. */

@@ -141,7 +141,7 @@ final class SimulatedHost {
         UnitFile.Content stored = JSON.fromJson(file, UnitFile.Content.class);
         journal.addAll(UnfinishedIncidents.missing(journal, Map.of("orders", stored), now.toEpochMilli()));
         machine = new UnitStateMachine(
-                manifest, stored, new HostFacts("boot", MEMORY, () -> availableMemory, random), now);
+                manifest, ManifestOrigin.FILE, stored, new HostFacts("boot", MEMORY, () -> availableMemory, random), now);
         for (UnitProcess process : machine.processes()) {
             if (programs.containsKey(process.start())) {
                 process.identified(id(process));

@@ -17,6 +17,8 @@ export const INCIDENTS = new Map(
     memory_error_with_restart_after: 'replaced by a larger process',
     memory_error_without_restart: 'ran out of memory, gets no larger size',
     memory_diagnosed: 'bundle of a memory error saved',
+    manifest_invalid: 'invalid manifest',
+    unrecorded_process: 'unrecorded process stopped',
     routes_kept_back: 'proxy refused new routes',
     not_listed: 'runs, but is not registered',
     deployment_started: 'deployment started',

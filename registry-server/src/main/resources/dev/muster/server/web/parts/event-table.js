@@ -22,6 +22,8 @@ const BAD = [
   'gave_up',
   'process_hung',
   'deployment_failed',
+  'manifest_invalid',
+  'unrecorded_process',
 ];
 const WARNING = [
   'instance-fenced',
