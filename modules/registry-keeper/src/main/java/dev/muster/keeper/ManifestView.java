@@ -96,7 +96,9 @@ final class ManifestView {
         restart.addProperty("mostMillis", manifest.restart().most().toMillis());
         restart.addProperty("budget", manifest.restart().budget());
         restart.addProperty("windowMillis", manifest.restart().window().toMillis());
+        restart.addProperty("recycle", manifest.restart().recycle());
         json.add("restart", restart);
+        json.addProperty("keepDetached", manifest.keepsDetached());
         JsonObject memory = new JsonObject();
         memory.addProperty("growth", manifest.memory().growthPercent());
         manifest.memory().capBytes().ifPresent(cap -> memory.addProperty("capBytes", cap));

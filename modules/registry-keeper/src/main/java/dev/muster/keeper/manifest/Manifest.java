@@ -32,6 +32,7 @@ import java.util.OptionalInt;
  * @param drain the time between DRAINING and the stop of the unit
  * @param grace the maximum time between the stop and SIGKILL
  * @param overlap false if two processes must never run at once
+ * @param keepsDetached whether processes that have left the session of the unit outlive it
  * @param restart the restart policy
  * @param memory the limits for growing the unit's memory
  * @param routes the route files that the keeper writes for the unit
@@ -58,6 +59,7 @@ public record Manifest(
         Duration drain,
         Duration grace,
         boolean overlap,
+        boolean keepsDetached,
         Restart restart,
         Memory memory,
         List<Route> routes,
@@ -200,8 +202,9 @@ public record Manifest(
      * @param most the maximum backoff
      * @param budget the number of restarts within the window after which the unit is given up
      * @param window the time window in which restarts count
+     * @param recycle whether exit code 0 is a planned exit, after which the next process starts at once
      */
-    public record Restart(Duration backoff, Duration most, int budget, Duration window) {}
+    public record Restart(Duration backoff, Duration most, int budget, Duration window, boolean recycle) {}
 
     /**
      * The limits for growing a unit's memory after memory errors.

@@ -39,6 +39,7 @@ final class ManifestReader {
             "before",
             "copies",
             "overlap",
+            "keep-detached",
             "trial",
             "folder",
             "pid-file",
@@ -179,6 +180,7 @@ final class ManifestReader {
                         Values.duration(Duration.ZERO, NameRules.DAY)),
                 top.get("grace", Duration.ofSeconds(10), Values.duration(NameRules.MIN_DURATION, NameRules.DAY)),
                 top.get("overlap", true, Values::bool),
+                top.get("keep-detached", false, Values::bool),
                 restart(top),
                 memory(top),
                 routes(top),
@@ -321,7 +323,7 @@ final class ManifestReader {
     // ---- policies -------------------------------------------------------------------------------------------------
 
     private static Restart restart(Section top) {
-        Restart defaultValue = new Restart(Duration.ofSeconds(1), Duration.ofSeconds(30), 5, Duration.ofMinutes(1));
+        Restart defaultValue = new Restart(Duration.ofSeconds(1), Duration.ofSeconds(30), 5, Duration.ofMinutes(1), false);
         return top.section("restart")
                 .map(section -> {
                     Restart restart = new Restart(
@@ -337,7 +339,8 @@ final class ManifestReader {
                             section.get(
                                     "window",
                                     defaultValue.window(),
-                                    Values.duration(Duration.ofSeconds(1), NameRules.DAY)));
+                                    Values.duration(Duration.ofSeconds(1), NameRules.DAY)),
+ section.get("recycle", defaultValue.recycle(), Values::bool));
                     section.reportUnknownKeys();
                     return restart;
                 })

@@ -58,6 +58,7 @@ public final class RunningManifest {
                 loaded.drain(),
                 loaded.grace(),
                 loaded.overlap(),
+                loaded.keepsDetached(),
                 loaded.restart(),
                 loaded.memory(),
                 loaded.routes(),

@@ -15,7 +15,7 @@ final class DeployedUnits {
     private final Map<Unit, Long> starts = new LinkedHashMap<>();
 
     void add(Unit unit) {
-        starts.put(unit, unit.wantedStart());
+        starts.put(unit, generation(unit));
     }
 
     /** Whether a copy of this manifest is among them. */
@@ -26,7 +26,7 @@ final class DeployedUnits {
     /** Names the first one whose new process has ended, unless an operator has stopped it. */
     Optional<String> setback() {
         return starts.entrySet().stream()
-                .filter(start -> start.getKey().isWanted() && start.getKey().wantedStart() != start.getValue())
+                .filter(start -> start.getKey().isWanted() && generation(start.getKey()) != start.getValue())
                 .findFirst()
                 .map(start -> "the new process of " + start.getKey().unit() + " has not lasted");
     }
@@ -35,6 +35,10 @@ final class DeployedUnits {
         return starts.keySet().stream()
                 .filter(unit -> unit.isWanted() && !unit.isReady())
                 .findFirst();
+    }
+
+    private static long generation(Unit unit) {
+        return unit.deployer().orElseThrow().generation();
     }
 
     void clear() {

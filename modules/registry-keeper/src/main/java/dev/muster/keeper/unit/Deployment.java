@@ -258,14 +258,15 @@ final class Deployment {
                                     .filter(end -> old.id().isPresent())
                                     .map(end -> "; the end of the old process: " + end)
                                     .orElse("")
-                            + (old.hasExceededGrace()
+                            + (old.hadConnections() ? "; the old process still had open connections when it was stopped (a longer drain gives them more time)" : "")
++ (old.hasExceededGrace()
                                     ? "; the old process did not end within its grace and was killed"
                                     : ""));
     }
 
     /** The process passes when it has stayed ready for its trial and until {@code earliest}, and has answered a probe since. */
     private void runTrial(UnitProcess next, Instant earliest, Instant now, Runnable ifPassed) {
-        Instant end = Collections.max(List.of(earliest, next.since().plus(target.trial())));
+        Instant end = Collections.max(List.of(earliest, next.readySince().plus(target.trial())));
         if (next.phase() != Phase.READY || now.isBefore(end)) {
             return;
         }

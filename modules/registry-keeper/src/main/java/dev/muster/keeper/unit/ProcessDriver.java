@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -131,6 +132,8 @@ final class ProcessDriver {
                         || processes.sessionOf(id) == stored.get().pid())
                 .findFirst();
         if (oldest.isEmpty()) {
+ // As after a crash that a keeper observes.
+ strays().forEach(context.signals()::kill);
             return false;
         }
         ProcessId found = oldest.get();
@@ -272,8 +275,11 @@ final class ProcessDriver {
 
     /** A descendant that has left the session still has the mark. */
     private void includeStrays() {
-        family.ifPresent(
-                known -> known.include(context.findMarked(process.manifest().unit(), process.start())));
+        family.ifPresent(known -> known.include(strays()));
+    }
+
+    private List<ProcessId> strays() {
+        return process.manifest().keepsDetached() ? List.of() : context.findMarked(process.manifest().unit(), process.start());
     }
 
     void kill() {

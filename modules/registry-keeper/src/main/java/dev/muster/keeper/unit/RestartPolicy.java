@@ -109,7 +109,7 @@ final class RestartPolicy {
         Duration window = manifest.get().restart().window();
         if (gaveUp
                 && process.phase() == Phase.READY
-                && !now.isBefore(process.since().plus(window))) {
+                && !now.isBefore(process.readySince().plus(window))) {
             announced = process.start();
             recordIncident(
                     manifest.get().kind().beforeRestart(), announced, "its restart budget was used up; trying again");

@@ -57,6 +57,11 @@ public final class UnitDeployer {
         return !machine.serving().variables().orElse(digest).equals(digest);
     }
 
+    /** Changes when the process exits or is replaced, but not when it is recycled. */
+    public long generation() {
+        return machine.wantedStart() - machine.recycles();
+    }
+
     /** See {@link UnitStateMachine#hasFailedToLaunch}. */
     public boolean hasFailedToLaunch() {
         return machine.hasFailedToLaunch();

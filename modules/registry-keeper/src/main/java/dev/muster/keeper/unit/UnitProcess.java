@@ -10,6 +10,7 @@ import dev.muster.keeper.memory.MemoryOption;
 import dev.muster.keeper.memory.Observation;
 import dev.muster.keeper.memory.SizeOptions;
 import dev.muster.keeper.memory.WatchMark;
+import dev.muster.keeper.process.Exit;
 import dev.muster.keeper.process.PidFile;
 import dev.muster.keeper.process.ProcessId;
 import dev.muster.keeper.unit.Action.Step;
@@ -36,7 +37,11 @@ final class UnitProcess {
     /** An idle connection cannot be told from a slow call, so it delays the stop by {@code grace}, but at most by this time. */
     private static final Duration MAX_CONNECTION_WAIT = Duration.ofSeconds(30);
 
+    /** A program that exits sooner has hardly done its work, and would be restarted in a tight loop. */
+    private static final Duration MIN_CYCLE = Duration.ofSeconds(1);
+
     private final long start;
+    private final Instant createdAt;
     private final int slot;
 
     private final Map<MemoryOption, Long> sizes;
@@ -61,6 +66,11 @@ final class UnitProcess {
     private boolean isKilled;
     private boolean isStillListed;
     private boolean awaitsCalls;
+    private boolean hadConnections;
+
+    /** Since when the recycled predecessors of this process have been ready; null if it has none, or has been unready since. */
+    private @Nullable Instant recycledSince;
+
     private @Nullable String variables;
     private ReportedFaults reported;
 
@@ -88,6 +98,7 @@ final class UnitProcess {
         this.error = new PendingError(details.mark());
         this.actions = actions;
         this.since = now;
+        this.createdAt = now;
         this.wasReady = phase != Phase.STARTING;
     }
 
@@ -139,6 +150,21 @@ final class UnitProcess {
 
     Instant since() {
         return since;
+    }
+
+    /** Since when a ready process has been ready, together with the processes that were recycled before it. */
+    Instant readySince() {
+        return Objects.requireNonNullElse(recycledSince, since);
+    }
+
+    /** Whether this exit would be that of a worker which has done its share, and expects to be started again. */
+    boolean completesCycle(Exit exit, Instant now) {
+        return isServing() && exit.equals(new Exit(Exit.Cause.EXIT, 0)) && !now.isBefore(createdAt.plus(MIN_CYCLE));
+    }
+
+    /** Whether the process has exited after a cycle. */
+    boolean isRecycled() {
+        return phase == Phase.DOWN && recycledSince != null;
     }
 
     /** Stays known after the end. */
@@ -436,7 +462,8 @@ final class UnitProcess {
             return;
         }
         if (phase == Phase.DRAINING) {
-            enter(Phase.STOPPING, now);
+            hadConnections = awaitsCalls;
+ enter(Phase.STOPPING, now);
             order(Step.STOP);
         } else if (phase == Phase.HUNG && !isKilled) {
             if (!delay.isSpared(now)) {
@@ -450,6 +477,24 @@ final class UnitProcess {
     /** Whether a planned end has needed SIGKILL. */
     boolean hasExceededGrace() {
         return isKilled && failure == null;
+    }
+
+    /** Whether connections were still open when a deployment had to stop the process. */
+    boolean hadConnections() {
+        return hadConnections;
+    }
+
+    /** The process has exited as planned; see {@link #completesCycle}. */
+    void recycled(Instant now) {
+        Instant ready = phase == Phase.READY ? readySince() : now;
+        enter(Phase.DOWN, now);
+        recycledSince = ready;
+    }
+
+    /** Continues the time of readiness and the registration of a recycled process. */
+    void continueCycle(UnitProcess last) {
+        recycledSince = last.recycledSince;
+        inheritClaim(last);
     }
 
     void ended(String reason, Instant now) {
@@ -497,10 +542,12 @@ final class UnitProcess {
         }
         phase = Phase.DOWN;
         since = now;
+ recycledSince = null;
     }
 
     private void enter(Phase next, Instant now) {
         phase = next;
+ recycledSince = next == Phase.READY ? recycledSince : null;
         isStillListed = false;
         awaitsCalls = false;
         since = now;

@@ -167,7 +167,9 @@ final class UnitProcesses {
     void start(long number, boolean isSuccessor, Instant now) {
         UnitProcess last = current;
         current = launch(number, last.slot(), last.ports(), now);
-        if (isSuccessor) {
+        if (last.isRecycled() && (replacement == null || replacement.old() != last)) {
+            current.continueCycle(last);
+        } else if (isSuccessor) {
             current.inheritClaim(last);
         }
     }
@@ -323,6 +325,17 @@ fail("the new instance ended soon after it served; "
             process.retireWhenUnlisted(true, now);
         } else {
             process.retire(now);
+        }
+    }
+
+    /** A process has exited after a cycle. If it was the successor, it has worked, and the old process need not wait for its trial. */
+    void recycled(UnitProcess process, Instant now) {
+        process.recycled(now);
+        if (process == successor && replacement != null && replacement.isDeployment()) {
+            current.delay().release();
+        }
+        if (successor != null) {
+            remove(process);
         }
     }
 

@@ -31,6 +31,8 @@ final class UnitStateMachine {
     /** A program without a probe is ready before its JVM is observed. */
     private static final Duration FIRST_MOMENTS = Duration.ofSeconds(10);
 
+    private static final String RECYCLE_HINT = "; if the program exits on purpose, set restart: {recycle: true}";
+
     private final String boot;
     private final List<Action> actions = new ArrayList<>();
     private final UnreadyReports unready = new UnreadyReports(actions::add);
@@ -46,6 +48,7 @@ final class UnitStateMachine {
     /** Processes with a lower start number are adopted. */
     private final long firstOwnStart;
 
+    private long recycles;
     private boolean wanted;
     private Instant pausedUntil;
 
@@ -194,6 +197,11 @@ final class UnitStateMachine {
 
     Map<MemoryOption, Long> grownSizesFor(Manifest target) {
         return memory.grown().sizesFor(target);
+    }
+
+    /** The number of planned exits under this keeper; see {@link UnitProcess#completesCycle}. */
+    long recycles() {
+        return recycles;
     }
 
     /** The number of the start whose process serves when all decisions are carried out. */
@@ -413,13 +421,24 @@ if (process.awaitsItsOptions(now)) {
 
     /** The process has ended, and so have those that it has left behind. */
     void exited(UnitProcess process, Exit exit, Instant now) {
+        if (!process.completesCycle(exit, now)) {
+            exited(process, exit, "", now);
+        } else if (process.manifest().restart().recycle()) {
+            recycles++;
+            processes.recycled(process, now);
+        } else {
+            exited(process, exit, RECYCLE_HINT, now);
+        }
+    }
+
+    private void exited(UnitProcess process, Exit exit, String hint, Instant now) {
         boolean refusesData = process.isActive() && process.manifest().isRegistryNode() && exit.equals(DATA_REFUSED);
         boolean known = process.id().isPresent();
         String how = process.manifest().pidFile().isPresent() && exit.equals(Exit.UNKNOWN)
                 ? "ended with an unknown exit code"
                 : exit.toString();
-        ended(process, (known ? "" : "the start: ") + how, now)
-                .map(reason -> known ? reason + " (pid " + process.pid() + ")" : reason)
+        ended(process, (known ? "" : "the start: ") + how + (deployments.isTrying(process) ? hint : ""), now)
+                .map(reason -> known ? reason + " (pid " + process.pid() + ")" + hint : reason)
                 .ifPresent(reason -> {
                     if (refusesData) {
                         restarts.abandon(reason);

@@ -170,8 +170,12 @@ final class SimulatedHost {
     }
 
     void exit(UnitProcess process) {
+ exit(process, CRASH);
+ }
+
+ void exit(UnitProcess process, Exit exit) {
         if (programs.remove(process.start()) != null) {
-            machine.exited(process, CRASH, now);
+            machine.exited(process, exit, now);
         }
     }
 
