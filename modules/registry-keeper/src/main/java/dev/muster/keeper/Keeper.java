@@ -223,7 +223,7 @@ final class Keeper implements AutoCloseable {
                 processes,
                 new Signals(processes),
                 new Launcher(),
-                prober,
+                prober::probe,
                 new PortAllocator(config.firstPort(), config.lastPort()),
                 journal,
                 IncidentArchive.open(config.archive(), ArchiveBounds.DEFAULT, new SteadyClock()),

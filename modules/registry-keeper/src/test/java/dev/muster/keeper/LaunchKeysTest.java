@@ -88,6 +88,23 @@ final class LaunchKeysTest {
     }
 
     @Test
+    void detachedJobCanOutliveItsUnit() throws Exception {
+        start("setsid sh -c 'echo $$ runs; exec sleep 1000' & exec sleep 1000", "keep-detached: true");
+        awaitLog("runs");
+        long job = Long.parseLong(host.log("a").split(" ", 2)[0]);
+        try {
+            host.command("stop", "a");
+            host.awaitPhase("a", "down");
+            host.stop();
+            host.start();
+            assertThat(TestHost.isAlive(job)).isTrue();
+            assertThat(host.incidents("a")).isEmpty();
+        } finally {
+            ProcessHandle.of(job).ifPresent(ProcessHandle::destroyForcibly);
+        }
+    }
+
+    @Test
     void scriptThatWritesToTheDeviceErasesNoCauseOfACrash() throws Exception {
         start("echo starting > /dev/stderr; [ -e $0.ran ] && exec sleep 1000; touch $0.ran; echo the cause; exit 1");
         await().untilAsserted(() -> assertThat(host.data().resolve("logs/a.log.1"))

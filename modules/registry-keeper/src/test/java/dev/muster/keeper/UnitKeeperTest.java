@@ -448,6 +448,22 @@ final class UnitKeeperTest {
     }
 
     @Test
+    void invalidFileAndUnwritableStateAreShown() throws Exception {
+        host.unit("orders", SLEEP);
+        host.start();
+        long pid = host.awaitReady("orders");
+        host.stop();
+        host.unit("orders", "argw: [/bin/sleep]");
+        Files.createDirectories(host.data().resolve("units/.orders.state.new/obstacle"));
+        host.start();
+
+        assertThat(host.names()).containsExactly("orders");
+        assertThat(host.awaitReady("orders")).isEqualTo(pid);
+        assertThat(host.command("{'do': 'stop', 'unit': 'orders'}").get("remark").getAsString()).contains("may start orders again");
+        assertThat(host.status("orders").get("note").getAsString()).contains("cannot be written", "last good manifest", "argw");
+    }
+
+    @Test
     void unitWhoseManifestIsGoneIsShownAndItsProcessLeftAlone() throws Exception {
         host.unit("orders", SLEEP);
         host.start();

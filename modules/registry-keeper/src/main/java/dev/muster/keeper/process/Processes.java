@@ -28,8 +28,17 @@ public final class Processes {
 
     /** Reads the boot id of the host. */
     public Processes() {
+        this(readBootId());
+    }
+
+    /** Uses this boot id, so that a test can simulate a reboot. */
+    public Processes(String boot) {
+        this.boot = boot;
+    }
+
+    private static String readBootId() {
         try {
-            boot = Files.readString(PROC.resolve("sys/kernel/random/boot_id")).strip();
+            return Files.readString(PROC.resolve("sys/kernel/random/boot_id")).strip();
         } catch (IOException e) {
             throw new UncheckedIOException("/proc cannot be read (expected: Linux)", e);
         }

@@ -162,7 +162,7 @@ final class ExternalUnit implements Unit {
         publish();
         if (state.isProbed()) {
             periodic.probeIfDue(
-                    now(), () -> context.prober().probe(probe.target(), ports, probe.timeout()), this::probed);
+                    now(), () -> context.prober().probe(probe.target(), ports, probe.timeout(), command -> {}), this::probed);
         }
     }
 

@@ -8,7 +8,7 @@ import dev.muster.keeper.edge.Routes;
 import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.incident.IncidentArchive;
 import dev.muster.keeper.incident.IncidentJournal;
-import dev.muster.keeper.probe.Prober;
+import dev.muster.keeper.probe.ProbeRunner;
 import dev.muster.keeper.process.Launcher;
 import dev.muster.keeper.process.ProcessId;
 import dev.muster.keeper.process.Processes;
@@ -57,7 +57,7 @@ public record KeeperContext(
         Processes processes,
         Signals signals,
         Launcher launcher,
-        Prober prober,
+        ProbeRunner prober,
         PortAllocator ports,
         IncidentJournal journal,
         IncidentArchive archive,

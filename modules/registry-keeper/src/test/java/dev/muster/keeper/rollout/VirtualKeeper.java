@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.rollout;
+
+import dev.muster.client.ServiceInstance;
+import dev.muster.client.ServiceSnapshot;
+import dev.muster.client.ServiceView;
+import dev.muster.host.probe.ProbeOutcome;
+import dev.muster.keeper.disk.LogGuard;
+import dev.muster.keeper.incident.ArchiveBounds;
+import dev.muster.keeper.incident.IncidentArchive;
+import dev.muster.keeper.incident.IncidentJournal;
+import dev.muster.keeper.process.Launcher;
+import dev.muster.keeper.process.Processes;
+import dev.muster.keeper.process.Signals;
+import dev.muster.keeper.registration.Confirmation;
+import dev.muster.keeper.registration.UnitRegistrations;
+import dev.muster.keeper.unit.KeeperContext;
+import dev.muster.keeper.unit.PortAllocator;
+import dev.muster.keeper.unit.UnfinishedIncidents;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * A keeper in virtual time, with real files and processes. All its tasks run on the thread of the test. Its probes pass, and its
+ * registry is a map that is lost with the keeper, like an expired lease.
+ */
+final class VirtualKeeper implements KeeperContext.RegistryAccess, AutoCloseable {
+    private static final class Killed extends Error {
+        private static final long serialVersionUID = 1;
+    }
+
+    final Map<String, ServiceInstance> listed = new TreeMap<>();
+    final IncidentJournal journal;
+    final HostUnits units;
+    final Operations operations;
+    volatile Instant now;
+
+    /** The keeper reads its clock between nearly all of its effects, and is killed after this number of readings. */
+    long readingsUntilKill = Long.MAX_VALUE;
+
+    private final Thread thread = Thread.currentThread();
+    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+
+    VirtualKeeper(Path manifests, Path data, String host, String boot, Instant start) throws IOException {
+        now = start;
+        for (String name : List.of("units", "logs", "log-links", "dumps")) {
+            Files.createDirectories(data.resolve(name));
+        }
+        journal = IncidentJournal.open(data);
+        UnfinishedIncidents.settle(journal, data.resolve("units"));
+        Processes processes = new Processes(boot);
+        KeeperContext context = new KeeperContext(
+                data, this::readClock, new Random(start.toEpochMilli()), tasks::add, tasks::add, processes, new Signals(processes), new Launcher(),
+                (target, ports, timeout, setup) -> CompletableFuture.completedFuture(ProbeOutcome.PASSED),
+                new PortAllocator(22_000, 22_999), journal,
+                IncidentArchive.open(data.resolve("bundles"), ArchiveBounds.DEFAULT, () -> now),
+                incident -> {}, new LogGuard(data.resolve("log-links"), 1 << 20), new TreeMap<>(), "default", true);
+        units = new HostUnits(context, this, host);
+        Startup startup = new Startup(manifests, host, units, context);
+        operations = new Operations(units, startup, () -> CompletableFuture.completedFuture(null));
+        startup.resume();
+    }
+
+    /** Lets a second pass. */
+    void tick() {
+        now = now.plusSeconds(1);
+        try {
+            units.tick();
+            operations.tick(now);
+            while (!isKilled() && !tasks.isEmpty()) {
+                tasks.remove().run();
+            }
+        } catch (Killed killed) {
+            tasks.clear();
+        }
+    }
+
+    boolean isKilled() {
+        return readingsUntilKill < 0;
+    }
+
+    private Instant readClock() {
+        if (thread.equals(Thread.currentThread()) && --readingsUntilKill < 0) {
+            throw new Killed();
+        }
+        return now;
+    }
+
+    @Override
+    public void setDesired(String name, Optional<UnitRegistrations.DesiredRegistration> desired) {
+        desired.ifPresentOrElse(present -> listed.put(name, present.instance()), () -> listed.remove(name));
+    }
+
+    @Override
+    public Optional<Confirmation> confirmation(String name) {
+        return Optional.of(new Confirmation(0, false));
+    }
+
+    @Override
+    public Optional<ServiceView> view(String namespace, String service) {
+        return Optional.empty();
+    }
+
+    @Override
+    public boolean lacksOwnInstance(ServiceSnapshot list) {
+        return false;
+    }
+
+    @Override
+    public Optional<String> problem(String name) {
+        return Optional.empty();
+    }
+
+    @Override
+    public void close() throws IOException {
+        units.close();
+        journal.close();
+    }
+}
