@@ -119,8 +119,8 @@
     <!-- ".ci/run release" sets the first, and the profile "coverage" the second. Surefire ignores -D for the second. -->
     <test.agent/>
     <coverage.agent>${test.agent}</coverage.agent>
-    <!-- Classes of cluster tests at a time. -->
-    <cluster.test.forks>2</cluster.test.forks>
+    <!-- Test classes at a time, in the modules that run several. -->
+    <test.forks>2</test.forks>
     <!-- Whether the JVMs that cluster tests start get a ClassArchive. The tests without a tag start too few for that. -->
     <cluster.test.archive>false</cluster.test.archive>
     <!-- With -Dcluster.tests.skip the cluster tests are compiled only. -->

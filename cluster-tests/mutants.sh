@@ -36,7 +36,7 @@ run() {
     modules=$(echo "$2" | tr , '\n' | while read -r one; do module_of "$one"; done | sort -u | paste -sd,)
     # shellcheck disable=SC2086 # Justification: each option is a word.
     (cd "$work/tree" && ./mvnw --threads=1 --projects "$modules" --also-make package -Dassembly.skipAssembly -Dcyclonedx.skip \
-        -Dmaven.compiler.useIncrementalCompilation=false -Dcluster.test.forks=1 $3 \
+        -Dmaven.compiler.useIncrementalCompilation=false -Dtest.forks=1 $3 \
         "-Dtest=$2" -Dsurefire.failIfNoSpecifiedTests=false) >"$log" 2>&1
 }
 

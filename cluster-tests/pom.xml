@@ -209,7 +209,7 @@
         <configuration>
           <skip>${cluster.tests.skip}</skip>
           <!-- Much of a test is waiting; two at a time share no port and no folder. -->
-          <forkCount>${cluster.test.forks}</forkCount>
+          <forkCount>${test.forks}</forkCount>
           <!-- Those that share a cluster first, see dev.muster.tests. -->
           <runOrder>alphabetical</runOrder>
           <argLine>${test.jvm.options} @{coverage.agent} -Dmuster.fork=fork-${surefire.forkNumber}</argLine>

@@ -99,7 +99,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- No other module is built at the same time. The tests use separate ports and folders. -->
-          <forkCount>2</forkCount>
+          <forkCount>${test.forks}</forkCount>
           <!-- The longest classes start early, so that both JVMs end at about the same time. -->
           <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>

@@ -14,7 +14,7 @@
 
   <properties>
     <maven.deploy.skip>false</maven.deploy.skip>
-    <!-- In this file, because the gate runs the suites for Raft when this file changes. -->
+    <test.forks>3</test.forks>
     <ratis.version>3.3.0</ratis.version>
   </properties>
 
@@ -212,7 +212,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Most other modules wait for this one. The tests share no ports or folders, and wait half of their time. -->
-          <forkCount>3</forkCount>
+          <forkCount>${test.forks}</forkCount>
         </configuration>
       </plugin>
     </plugins>

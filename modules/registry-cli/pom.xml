@@ -134,7 +134,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- The distribution waits for this module. The tests share no ports or folders, and wait half of their time. -->
-          <forkCount>2</forkCount>
+          <forkCount>${test.forks}</forkCount>
         </configuration>
       </plugin>
     </plugins>

@@ -59,7 +59,7 @@ public final class QuietMachine implements ExecutionCondition {
         return free >= MIN_PROCESSORS
                 ? ConditionEvaluationResult.enabled(measured)
                 : ConditionEvaluationResult.disabled("times cannot be checked: " + measured + " (expected: "
-                        + MIN_PROCESSORS + "); run this test alone, with -Dcluster.test.forks=1");
+                        + MIN_PROCESSORS + "); run this test alone, with -Dtest.forks=1");
     }
 
     private static double measureFreeProcessors() {

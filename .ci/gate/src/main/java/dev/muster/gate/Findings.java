@@ -75,12 +75,21 @@ final class Findings {
         }
     }
 
+    /** Keeps the failures of an interrupted step. The step runs again, which counts as the repetition. */
+    void recall(ClassResult result) {
+        Kind kind = mayBeRepeated(result) ? Kind.FLAKY : Kind.FAILED;
+        result.failures().forEach(failure -> add(kind, "before the interruption: " + result.name() + "#" + failure));
+    }
+
     /** The verdict of a checker and the test of a guarantee are never repeated: a lost write that shows once is a lost write. */
-    private boolean passesAlone(ClassResult failed, Function<ClassResult, List<ClassResult>> repeat) {
-        boolean guards = guarantees.values().stream()
+    private boolean mayBeRepeated(ClassResult failed) {
+        return !failed.hasVerdict() && guarantees.values().stream()
                 .flatMap(Set::stream)
-                .anyMatch(test -> test.startsWith(failed.simpleName() + "#"));
-        if (failed.hasVerdict() || guards || all(Kind.REPEATED).size() == MAX_REPEATS) {
+                .noneMatch(test -> test.startsWith(failed.simpleName() + "#"));
+    }
+
+    private boolean passesAlone(ClassResult failed, Function<ClassResult, List<ClassResult>> repeat) {
+        if (!mayBeRepeated(failed) || all(Kind.REPEATED).size() == MAX_REPEATS) {
             return false;
         }
         add(Kind.REPEATED, failed.name());

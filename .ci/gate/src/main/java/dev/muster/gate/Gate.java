@@ -2,7 +2,10 @@
 package dev.muster.gate;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -21,6 +24,7 @@ public final class Gate {
     private static final Path WORK = Path.of(System.getProperty("gate.work"));
     private static final Path TMPDIR = Path.of(System.getProperty("gate.tmpdir"));
     private static final Checkout CHECKOUT = new Checkout(Path.of("").toAbsolutePath());
+    private static final Path TARGET = CHECKOUT.root().resolve(".ci/target");
 
     private final List<TestCase> tests = CHECKOUT.tests();
     private final Selection selection;
@@ -38,7 +42,9 @@ public final class Gate {
             throw new IllegalArgumentException(
                     "a release run tests one commit; commit or remove what 'git status' shows");
         }
-        results = CHECKOUT.root().resolve(".ci/target").resolve(selection.name().replace(' ', '-'));
+        // A trial with uncommitted changes must not delete the progress of an interrupted run.
+        String suffix = selection.isNightly() && commit().isEmpty() ? "-uncommitted" : "";
+        results = TARGET.resolve(selection.name().replace(' ', '-') + suffix);
         boolean continues = selection.isRelease() || selection.isNightly();
         progress = new Progress(results, continues ? this::commit : Optional::empty, CHECKOUT.guarantees());
         coverage = new Coverage(CHECKOUT, results.resolve("coverage"));
@@ -56,11 +62,22 @@ public final class Gate {
                 case "list" ->
                     CHECKOUT.tests()
                             .forEach(test -> System.out.println(test.level() + "\t" + test.area() + "\t" + test.id()));
-                default -> System.exit(new Gate(Selection.parse(List.of(arguments))).run() ? 0 : 1);
+                default -> System.exit(runAlone(Selection.parse(List.of(arguments))) ? 0 : 1);
             }
         } catch (IllegalArgumentException e) {
             System.err.println("ci: " + e.getMessage());
             System.exit(USAGE_ERROR);
+        }
+    }
+
+    /** Two runs in one checkout would share their builds and reports. */
+    private static boolean runAlone(Selection selection) throws IOException {
+        Path lock = Files.createDirectories(TARGET).resolve("lock");
+        try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            if (channel.tryLock() == null) {
+                throw new IllegalArgumentException("another .ci/run uses this checkout; wait for it, or use another clone");
+            }
+            return new Gate(selection).run();
         }
     }
 
@@ -70,7 +87,7 @@ public final class Gate {
             runSteps();
             if (selection.isRelease()) {
                 findings.requireGuarantees();
-                coverage.report().forEach(line -> findings.add(Findings.Kind.COVERAGE, line));
+                reportCoverage(findings);
             }
             progress.finish();
         } catch (CancellationException e) {
@@ -80,9 +97,19 @@ public final class Gate {
         return findings.passed();
     }
 
+    private void reportCoverage(Findings findings) {
+        try {
+            coverage.report().forEach(line -> findings.add(Findings.Kind.COVERAGE, line));
+        } catch (IOException e) {
+            findings.add(Findings.Kind.FAILED, "no coverage report: " + e);
+        }
+    }
+
     private void runSteps() throws IOException {
         boolean whole = selection.isGate() || selection.isRelease();
-        CHECKOUT.modules().forEach(module -> Shell.delete(Path.of(module, "target", "surefire-reports")));
+        List<Path> reports = CHECKOUT.modules().stream().map(module -> Path.of(module, "target", "surefire-reports")).toList();
+        progress.recall(reports);
+        reports.forEach(Shell::delete);
         Process installation = plain.start(
                 ".ci/install", List.of(WORK.toString(), selection.levels().contains(Level.SYSTEM) ? "all" : ""));
         if (whole) {

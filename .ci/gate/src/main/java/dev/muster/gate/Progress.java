@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Stores the findings after each step, so that an interrupted run can continue. Used by one thread. */
 final class Progress {
@@ -39,6 +40,25 @@ final class Progress {
         findings = new Findings(guarantees, continues ? Files.readAllLines(file) : List.of());
     }
 
+    /** Keeps the failures in the reports that the interrupted step has written to these directories, or moved to the results. */
+    void recall(List<Path> written) throws IOException {
+        if (Files.exists(file)) {
+            Stream.concat(written.stream(), Stream.of(directory))
+                    .flatMap(place -> Checkout.filesBelow(place, "TEST-.*\\.xml").stream())
+                    .filter(report -> report.toFile().lastModified() > file.toFile().lastModified())
+                    .forEach(this::recallReport);
+            save();
+        }
+    }
+
+    private void recallReport(Path report) {
+        try {
+            findings.recall(ClassResult.read("", report));
+        } catch (IOException e) {
+            System.out.println("ci: the interruption has truncated " + report);
+        }
+    }
+
     /** Runs a step, unless it has ended before the interruption. A step that has failed stays failed. */
     void once(String name, BooleanSupplier action) throws IOException {
         if (findings.all(Findings.Kind.STEP).stream().anyMatch(step -> step.endsWith("  " + name))) {
@@ -49,6 +69,10 @@ final class Progress {
         if (commit.isPresent() && !commit.equals(head.get())) {
             throw new CancellationException("the checkout has changed (expected: commit " + commit.get() + ")");
         }
+        save();
+    }
+
+    private void save() throws IOException {
         Files.move(Files.write(directory.resolve("next"), findings.lines()), file, StandardCopyOption.ATOMIC_MOVE);
     }
 

@@ -24,7 +24,7 @@ record TestRunner(
     /** Failures are read from the reports. So the build goes on after one, also with the modules that depend on it. */
     static final String GO_ON = "-Dmaven.test.failure.ignore";
 
-    private static final List<String> ALONE = List.of("-Dcluster.test.forks=1");
+    private static final List<String> ALONE = List.of("-Dtest.forks=1");
 
     /** Runs the tests of one {@link TestCase#step}. Timed tests get no agent. Returns whether Maven came to its end. */
     boolean run(List<TestCase> tests, List<String> agent) {

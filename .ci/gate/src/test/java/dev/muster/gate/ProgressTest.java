@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +48,19 @@ final class ProgressTest {
         run("step");
 
         assertThat(ran).hasSize(5);
+    }
+
+    @Test
+    void verdictInAnInterruptedStepFailsTheContinuedRun() throws IOException {
+        run("first");
+        Files.setLastModifiedTime(directory.resolve("release/a1.txt"), FileTime.fromMillis(0));
+        Files.writeString(directory.resolve("TEST-a.xml"), """
+                <testsuite name="a.ChaosTest" time="1"><testcase name="run">
+                <failure message="a lost write">dev.muster.support.Verdict</failure></testcase></testsuite>
+                """);
+        run().recall(List.of(directory));
+
+        assertThat(run("first", "second").findings.all(Findings.Kind.FAILED)).singleElement().asString().endsWith("a lost write");
     }
 
     private Progress run(String... steps) throws IOException {
