@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /**
  * Replaces the values of secret variables in a text that a program has written. Values that are too short or too common to be secrets
- * stay, because they would make any text unreadable. Immutable.
+ * stay, because they would make any text unreadable. So do parts of {@link ClassNames}. Immutable.
  */
 public final class HiddenValues {
     private static final String MASK = "<hidden>";
@@ -23,8 +23,9 @@ public final class HiddenValues {
     private static final Pattern COMMON = Pattern.compile("(?i)true|false|none|null|trace|debug|info|warn|error");
 
     /** Programs print the parts of a list of options, or the password of a URL, on their own. */
-    private static final List<Pattern> PARTS =
-            List.of(Pattern.compile("=([^\\s&;]+)"), Pattern.compile("://[^:/@]*:([^@/]+)@"));
+    private static final Pattern OPTION = Pattern.compile("(?<![\\w.-])([\\w.-]*+)=([^\\s&;]+)");
+
+    private static final Pattern URL_PASSWORD = Pattern.compile("://[^:/@]*:([^@/]+)@");
 
     private final List<String> values;
 
@@ -41,9 +42,12 @@ public final class HiddenValues {
     }
 
     private static Stream<String> withParts(String line) {
-        return Stream.concat(
-                Stream.of(line),
-                PARTS.stream().flatMap(part -> part.matcher(line).results()).map(match -> match.group(1)));
+        Stream<String> options = OPTION.matcher(line)
+                .results()
+                .filter(option -> SecretVariables.mayBeSecret(option.group(1), option.group(2)))
+                .map(option -> option.group(2));
+        Stream<String> passwords = URL_PASSWORD.matcher(line).results().map(url -> url.group(1));
+        return Stream.concat(Stream.of(line), Stream.concat(options, passwords));
     }
 
     /** The value as it appears in JSON, in string literals and in URLs. */
@@ -61,11 +65,16 @@ public final class HiddenValues {
 
     /** The text has to consist of whole lines. */
     public String hideIn(String text) {
+        if (values.stream().noneMatch(text::contains)) {
+            return text;
+        }
+        ClassNames classNames = new ClassNames(text);
         BitSet hidden = new BitSet();
         for (String value : values) {
             for (int start = text.indexOf(value); start >= 0; start = text.indexOf(value, start + value.length())) {
                 int end = start + value.length();
-                if (value.length() >= DISTINCTIVE_CHARS || !(isInWord(text, start - 1) || isInWord(text, end))) {
+                boolean isWholeWord = !isInWord(text, start - 1) && !isInWord(text, end);
+                if ((isWholeWord || value.length() >= DISTINCTIVE_CHARS) && !classNames.contain(start, end)) {
                     hidden.set(start, end);
                 }
             }

@@ -10,6 +10,7 @@ import static dev.muster.keeper.control.Messages.waitFor;
 import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import dev.muster.config.SecretVariables;
 import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.incident.IncidentArchive;
 import dev.muster.keeper.incident.IncidentJournal;
@@ -242,11 +243,10 @@ final class ControlCommands {
             Set<String> secrets = new HashSet<>(unit.map(Unit::secrets).orElse(List.of()));
             JsonObject answer = new JsonObject();
             try {
-                secrets.addAll(EnvironmentFile.read(unit.map(Unit::manifest)
+                secrets.addAll(SecretVariables.valuesOf(EnvironmentFile.read(unit.map(Unit::manifest)
                                 .orElseGet(() -> units.lastManifest(name))
                                 .launch()
-                                .environmentFiles())
-                        .values());
+                                .environmentFiles())));
             } catch (IOException e) {
                 answer.addProperty(
                         "remark", "the log may show values of a file that cannot be read: " + e.getMessage());

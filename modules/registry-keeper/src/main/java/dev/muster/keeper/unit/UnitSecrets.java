@@ -2,21 +2,23 @@
 package dev.muster.keeper.unit;
 
 import dev.muster.config.HiddenValues;
+import dev.muster.config.SecretVariables;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The values that the programs of a unit got from files of variables. Former ones stay, because the log outlives a process. Thread-safe. */
+/** The secrets that the programs of a unit got from files of variables. Former ones stay, because the log outlives a process. Thread-safe. */
 final class UnitSecrets {
     private static final int MAX_CHARS = 1 << 20;
 
     private final Set<String> values = new LinkedHashSet<>();
 
-    /** Remembers the values, and returns its argument. */
+    /** Remembers the values that may be secret, and returns its argument. */
     synchronized ProgramEnvironment add(ProgramEnvironment environment) {
-        environment.variables().values().forEach(values::remove);
-        values.addAll(environment.variables().values());
+        List<String> secrets = SecretVariables.valuesOf(environment.variables());
+        secrets.forEach(values::remove);
+        values.addAll(secrets);
         int chars = values.stream().mapToInt(String::length).sum();
         for (Iterator<String> oldest = values.iterator(); chars > MAX_CHARS; oldest.remove()) {
             chars -= oldest.next().length();
