@@ -12,7 +12,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -35,8 +37,16 @@ public final class EnvironmentFile {
     /** How a shell puts an apostrophe between single quotes, without the first character. */
     private static final Pattern APOSTROPHE = Pattern.compile("\\\\''|\"'\"'");
 
+    /** Without braces only in capitals, because passwords and their hashes have dollar signs, too. */
+    private static final Pattern REFERENCE = Pattern.compile("\\$(?:\\{[A-Za-z_]|[A-Z][A-Z0-9_]++(?![a-z]))");
+
     private final String text;
+    private final Map<String, String> variables = new TreeMap<>();
+    private final Set<String> withReferences = new TreeSet<>();
     private int position;
+
+    /** Of the value that is being read. */
+    private boolean hasReference;
 
     private EnvironmentFile(String content) {
         text = content.replace("\r\n", "\n").replace('\r', '\n') + "\n";
@@ -50,21 +60,30 @@ public final class EnvironmentFile {
     public static Map<String, String> read(List<Path> files) throws IOException {
         Map<String, String> variables = new TreeMap<>();
         for (Path file : files) {
-            // A variable such as LD_PRELOAD decides what the keeper executes.
-            Optional<String> distrust = FilePermissionCheck.problem(file);
-            if (distrust.isPresent()) {
-                throw new IOException(distrust.get());
-            }
-            if (!Files.isRegularFile(file) || Files.size(file) > MAX_BYTES) {
-                throw new IOException(file + " (expected: a regular file of up to " + MAX_BYTES + " bytes)");
-            }
-            try {
-                variables.putAll(parse(TextFile.read(file)));
-            } catch (IOException e) {
-                throw new IOException(file + ": " + e.getMessage(), e);
-            }
+            variables.putAll(load(file).variables);
         }
         return variables;
+    }
+
+    /** The names of the variables in whose values a shell would expand another variable. */
+    static List<String> namesWithReferences(Path file) throws IOException {
+        return List.copyOf(load(file).withReferences);
+    }
+
+    private static EnvironmentFile load(Path file) throws IOException {
+        // A variable such as LD_PRELOAD decides what the keeper executes.
+        Optional<String> distrust = FilePermissionCheck.problem(file);
+        if (distrust.isPresent()) {
+            throw new IOException(distrust.get());
+        }
+        if (!Files.isRegularFile(file) || Files.size(file) > MAX_BYTES) {
+            throw new IOException(file + " (expected: a regular file of up to " + MAX_BYTES + " bytes)");
+        }
+        try {
+            return of(TextFile.read(file));
+        } catch (IOException e) {
+            throw new IOException(file + ": " + e.getMessage(), e);
+        }
     }
 
     /** A text that changes with the variables, and does not contain them; empty for none. */
@@ -81,31 +100,42 @@ public final class EnvironmentFile {
     }
 
     static Map<String, String> parse(String content) throws IOException {
-        return new EnvironmentFile(content).variables();
+        return of(content).variables;
     }
 
-    private Map<String, String> variables() throws IOException {
-        Map<String, String> variables = new TreeMap<>();
+    private static EnvironmentFile of(String content) throws IOException {
+        EnvironmentFile file = new EnvironmentFile(content);
+        file.readVariables();
+        return file;
+    }
+
+    private void readVariables() throws IOException {
         while (position < text.length()) {
             if (take(EMPTY_LINE).isEmpty()) {
                 String name = take(NAME)
                         .orElseThrow(() -> problem("no variable (expected: NAME=value, or a comment after #)"));
                 Optional<String> quote = take(OPENING_QUOTE);
+                hasReference = false;
                 String value = quote.isPresent() ? quoted(quote.get().charAt(0)) : unquoted();
                 if ((name + "=" + value).getBytes(StandardCharsets.UTF_8).length > MAX_VARIABLE_BYTES) {
                     throw new IOException(
                             name + " is too long (expected: up to " + MAX_VARIABLE_BYTES + " bytes with its name)");
                 }
                 variables.put(name, value);
+                if (hasReference) {
+                    withReferences.add(name);
+                } else {
+                    withReferences.remove(name);
+                }
             }
         }
-        return variables;
     }
 
     private String unquoted() {
         StringBuilder value = new StringBuilder();
         while (true) {
             String line = COMMENT.split(take(REST_OF_LINE).orElse(""), 2)[0];
+            hasReference |= REFERENCE.matcher(line).find();
             if (!line.endsWith("\\")) {
                 return value.append(line).toString().strip();
             }
@@ -117,6 +147,7 @@ public final class EnvironmentFile {
         int opening = position;
         StringBuilder value = new StringBuilder();
         while (position < text.length()) {
+            hasReference |= quote == '"' && isAtReference();
             char next = text.charAt(position++);
             if (next == '\\' && quote == '"') {
                 value.append(unescape(text.charAt(position++)));
@@ -130,6 +161,10 @@ public final class EnvironmentFile {
         }
         position = opening;
         throw problem("a quote that is never closed (expected: a second " + quote + ")");
+    }
+
+    private boolean isAtReference() {
+        return REFERENCE.matcher(text).region(position, text.length()).lookingAt();
     }
 
     private static String unescape(char escaped) {

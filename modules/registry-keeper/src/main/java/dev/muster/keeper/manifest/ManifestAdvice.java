@@ -3,6 +3,8 @@ package dev.muster.keeper.manifest;
 
 import dev.muster.config.SecretFile;
 import dev.muster.config.Values;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,12 +28,26 @@ public final class ManifestAdvice {
                 .ifPresent(tolerance -> warnings.add("alive: a server that is too busy to answer for "
                         + Values.text(tolerance) + " is killed (expected: at least " + Values.text(BUSY_TIME)
                         + ", for instance timeout: 5s, failures: 3)"));
-        manifest.launch()
-                .environmentFiles()
-                .forEach(file -> SecretFile.warning(file).ifPresent(warnings::add));
+        for (Path file : manifest.launch().environmentFiles()) {
+            SecretFile.warning(file).ifPresent(warnings::add);
+            warnings.addAll(unexpandedReferences(file));
+        }
         return warnings.stream()
                 .map(warning -> manifest.name() + ": " + warning)
                 .toList();
+    }
+
+    /** Does not quote a reference, which could be a part of a password. */
+    private static List<String> unexpandedReferences(Path file) {
+        try {
+            return EnvironmentFile.namesWithReferences(file).stream()
+                    .map(name -> file + ": " + name + " refers to a variable, which is not expanded"
+                            + " (expected: the complete value, or single quotes around a value with a literal $)")
+                    .toList();
+        } catch (IOException e) {
+            // An unreadable file is an error of the manifest or of the start, and is reported there.
+            return List.of();
+        }
     }
 
     private static Duration tolerance(Manifest.Probe probe) {
