@@ -70,7 +70,8 @@ final class CommandReader {
         before.stream()
                 .flatMap(argument -> Template.unknown(argument, Set.of()).stream())
                 .forEach(variable -> top.addProblem(
-                        "before", variable + " (expected: no variable, because no process has ports yet)"));
+                        "before", variable + " (expected: no variable, because no process has ports yet;"
+                                + " write $${NAME} for a literal ${NAME})"));
         return new Manifest.Launch(user, environmentFiles(top), before);
     }
 
@@ -108,6 +109,14 @@ final class CommandReader {
 
     void checkVariables(Section section, String key, String text) {
         Template.unknown(text, ports)
+                .ifPresent(unknown -> section.addProblem(
+                        key,
+                        unknown + " (expected: ${port.NAME} of an endpoint, or $${NAME} for a literal ${NAME};"
+                                + " endpoints here: " + ports + ")"));
+    }
+
+    void checkAddress(Section section, String key, String address) {
+        Template.unknownInAddress(address, ports)
                 .ifPresent(unknown -> section.addProblem(
                         key, unknown + " (expected: ${port.NAME} of an endpoint; endpoints here: " + ports + ")"));
     }

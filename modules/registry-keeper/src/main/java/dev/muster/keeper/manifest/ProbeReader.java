@@ -63,7 +63,7 @@ final class ProbeReader {
     }
 
     private String[] hostAndPort(Section section, String key, String address) {
-        commands.checkVariables(section, key, address);
+        commands.checkAddress(section, key, address);
         // Not the shared parser of addresses, because this one can still contain ${port.NAME}.
         int colon = address.lastIndexOf(':');
         String port = address.substring(colon + 1);
@@ -75,7 +75,7 @@ final class ProbeReader {
 
     private Optional<Target> http(Section section) {
         return section.find("http", Function.identity()).map(url -> {
-            commands.checkVariables(section, "http", url);
+            commands.checkAddress(section, "http", url);
             if (!isHttp(url.replaceAll("\\$\\{[^}]*}", "1"))) {
                 section.addProblem(
                         "http", url + " (expected: a URL, for instance http://127.0.0.1:${port.http}/health)");

@@ -7,10 +7,16 @@ import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** Replaces <code>${port.NAME}</code> in texts. Stateless. */
+/** Replaces <code>${port.NAME}</code> in texts, and <code>$${NAME}</code> by a literal <code>${NAME}</code>. Stateless. */
 public final class Template {
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}]*)}");
+
+    /** Before a variable of the keeper, and without a closing brace, released manifests mean a plain dollar sign. */
+    private static final String ESCAPE = "\\$\\$\\{(?!port\\.|(?:pid|host|copy)})(?=[^}]*})";
+
+    private static final Pattern ESCAPE_OR_VARIABLE = Pattern.compile(ESCAPE + "|" + VARIABLE.pattern());
     private static final String PORT = "port.";
 
     /** Stands for the process id in the commands {@code stop} and {@code reload}. */
@@ -18,22 +24,39 @@ public final class Template {
 
     private Template() {}
 
-    /** Returns the text with ports instead of variables. */
+    /** Returns the text with ports instead of variables, and without escapes. */
     public static String fill(String text, Map<String, Integer> ports) {
-        return VARIABLE.matcher(text)
+        return ESCAPE_OR_VARIABLE
+                .matcher(text)
                 .replaceAll(match -> Matcher.quoteReplacement(
-                        String.valueOf(ports.get(match.group(1).substring(PORT.length())))));
+                        isEscape(match) ? "${" : String.valueOf(ports.get(match.group(1).substring(PORT.length())))));
     }
 
     /** Whether the text of a valid manifest names a port or the process id, and so only one process. */
     public static boolean hasPort(String text) {
-        return VARIABLE.matcher(text).find();
+        return variables(text).findAny().isPresent();
     }
 
     /** The first unknown variable, if there is one. */
     static Optional<String> unknown(String text, Collection<String> ports) {
-        return VARIABLE.matcher(text)
-                .results()
+        return firstUnknown(variables(text), ports);
+    }
+
+    /** Like {@link #unknown}, for an address or URL, which cannot contain braces and so has no escapes. */
+    static Optional<String> unknownInAddress(String address, Collection<String> ports) {
+        return firstUnknown(VARIABLE.matcher(address).results(), ports);
+    }
+
+    private static Stream<MatchResult> variables(String text) {
+        return ESCAPE_OR_VARIABLE.matcher(text).results().filter(match -> !isEscape(match));
+    }
+
+    private static boolean isEscape(MatchResult match) {
+        return match.group(1) == null;
+    }
+
+    private static Optional<String> firstUnknown(Stream<MatchResult> variables, Collection<String> ports) {
+        return variables
                 .filter(match -> !isPort(match, ports))
                 .map(MatchResult::group)
                 .findFirst();
