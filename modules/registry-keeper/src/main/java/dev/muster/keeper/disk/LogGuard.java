@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Repairs two accidents of the logs of running processes. A script that writes to {@code /dev/stderr} truncates its log, so the guard
- * remembers the last lines and appends them to {@code NAME.log.1}. A deleted log still gets the output, so the guard keeps a second link
- * and restores the name. Thread-safe.
+ * remembers the last lines and appends them to {@code NAME.log.1}. A deleted or renamed log still gets the output, so the guard keeps a
+ * second link and restores the name. Thread-safe.
  */
 public final class LogGuard {
     private static final Logger LOG = LoggerFactory.getLogger(LogGuard.class);
@@ -62,6 +62,9 @@ public final class LogGuard {
         }
         try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {
             long end = file.length();
+            if (end == 0 && isReplaced(log)) {
+                return known;
+            }
             if (known.end() <= rotatedBytes
                     && (end < known.end() || !bytesBefore(known.end(), file).equals(known.bytes()))) {
                 save(log, known);
@@ -74,7 +77,7 @@ public final class LogGuard {
     }
 
     private void save(Path log, Tail erased) throws IOException {
-        Path older = log.resolveSibling(log.getFileName() + ".1");
+        Path older = older(log);
         Files.writeString(
                 older,
                 erased.bytes(),
@@ -88,19 +91,57 @@ public final class LogGuard {
     private void keepName(Path log) {
         Path link = link(log);
         try {
-            if (Files.exists(log)) {
-                if (!Files.exists(link) || !Files.isSameFile(link, log)) {
-                    Files.deleteIfExists(link);
+            if (!Files.exists(link)) {
+                if (Files.exists(log)) {
                     Files.createLink(link, log);
                 }
-            } else if (Files.exists(link)
-                    && Files.getAttribute(link, "unix:nlink").equals(1)) {
-                Files.createLink(log, link);
-                LOG.warn("restored the deleted log {}, because a process writes to it", log);
+            } else if (Files.exists(log)) {
+                followWriter(log);
+            } else if (Files.getAttribute(link, "unix:nlink").equals(1)) {
+                restore(log);
+            } else {
+                // Renamed. The time of the empty file tells later writes from earlier ones.
+                Files.createFile(log);
             }
         } catch (IOException e) {
             LOG.debug("cannot link {}", log, e);
         }
+    }
+
+    /** After a new file has taken the name of a log, the next write shows which of the two a process has open. */
+    private void followWriter(Path log) throws IOException {
+        if (!isReplaced(log)) {
+            return;
+        }
+        Path link = link(log);
+        if (Files.size(log) > 0) {
+            Files.delete(link);
+            Files.createLink(link, log);
+        } else if (Files.getLastModifiedTime(link).compareTo(Files.getLastModifiedTime(log)) > 0) {
+            restore(log);
+        }
+    }
+
+    private void restore(Path log) throws IOException {
+        Path older = older(log);
+        if (Files.exists(older) && Files.isSameFile(older, link(log))) {
+            // A rotation would copy the log onto itself.
+            Files.delete(older);
+        }
+        Files.deleteIfExists(log);
+        Files.createLink(log, link(log));
+        LOG.warn(
+                "restored the deleted or renamed log {}, because a process writes to it;"
+                        + " the keeper rotates its logs, so exclude them from logrotate",
+                log);
+    }
+
+    private boolean isReplaced(Path log) throws IOException {
+        return Files.exists(link(log)) && !Files.isSameFile(link(log), log);
+    }
+
+    private static Path older(Path log) {
+        return log.resolveSibling(log.getFileName() + ".1");
     }
 
     private Path link(Path log) {
