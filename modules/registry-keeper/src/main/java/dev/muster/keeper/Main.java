@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper;
 
+import dev.muster.config.Values;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -76,7 +77,7 @@ public final class Main {
             Keeper keeper = Keeper.start(config);
             Path pidFile = config.data().resolve(Daemon.PID_FILE);
             Files.writeString(pidFile, ProcessHandle.current().pid() + "\n");
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(keeper, pidFile, shutsDown), "muster-stop"));
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(keeper, config, shutsDown), "muster-stop"));
             LOG.info("supervising the units in {}; the state is in {}", config.manifests(), config.data());
             waitForever(watched ? Optional.of(Daemon.ofCurrentProcess(config.data())) : Optional.empty());
         } catch (KeeperException e) {
@@ -100,13 +101,20 @@ public final class Main {
         } while (!never.await(1, TimeUnit.SECONDS));
     }
 
-    private static void stop(Keeper keeper, Path pidFile, boolean shutsDown) {
+    private static void stop(Keeper keeper, KeeperConfig config, boolean shutsDown) {
         if (shutsDown) {
             LOG.info("draining and stopping all units");
             keeper.shutDownUnits();
+        } else if (config.endpoints().isEmpty()) {
+            LOG.info("the keeper exits; any running units continue without supervision");
+        } else {
+            LOG.warn(
+                    "the keeper exits; any running units continue, but stay listed for only about {} (--lease)"
+                            + " unless a keeper starts again",
+                    Values.text(config.lease()));
         }
         try {
-            Files.deleteIfExists(pidFile);
+            Files.deleteIfExists(config.data().resolve(Daemon.PID_FILE));
             keeper.close();
         } catch (IOException e) {
             LOG.warn("the shutdown failed: {}", e.toString());
