@@ -48,11 +48,12 @@ final class Secrets {
     private static final Pattern KEY_VALUE = Pattern.compile(
             "(" + KEY_WORD + "[\\w-]{0,60}+[\"'\\]\\\\]*+)(?:=[^\\s\"'\\\\>]\\S*+|\\s*+(?:=>|[:=])[^\\r\\n]++)");
 
-    /** The keeper repeats a command of a manifest that was written as one word, with its arguments. */
+    /** Keepers up to 0.6.0 log a command of a manifest that was written as one word, with its arguments. */
     private static final Pattern REFUSED_COMMAND =
-            Pattern.compile("(?m)^[^\\r\\n]*(?= \\(expected: the absolute path of a program)");
+            Pattern.compile("(?m)^[^\\r\\n]*(?= \\(expected: (?:the absolute path of a |\\[/path/to/)program)");
 
-    private static final Pattern ARGUMENTS = Pattern.compile("(\\b(?:argv|stop|reload|check|exec): \\S++) .*+");
+    private static final Pattern ARGUMENTS =
+            Pattern.compile("(\\b(?:argv|before|stop|reload|check|exec): \\S++) .*+");
 
     private Secrets() {}
 

@@ -44,6 +44,8 @@ final class SecretsTest {
                 "-----BEGIN EC PRIVATE KEY-----\nMIIhunter2\nthe end was cut",
                 "the beginning was cut hunter2\n-----END PRIVATE KEY-----\n",
                 "a.yaml:1: argv: /bin/mysql -phunter2 (expected: the absolute path of a program that can be executed)",
+                "before: /bin/mysql -phunter2 (expected: the absolute path of a program that can be executed)",
+                "stop: /bin/mysqladmin -phunter2 shutdown (expected: [/path/to/program, argument], or one of SIGTERM)",
                 "set-cookie: session=hunter2"
             })
     void secretsAreRemoved(String text) {

@@ -39,16 +39,21 @@ final class CommandReader {
     }
 
     static Optional<String> signal(Section top, String key) {
-        return top.isText(key) ? top.find(key, CommandReader::signalName) : Optional.empty();
+        Optional<String> text = top.isText(key) ? top.find(key, Function.identity()) : Optional.empty();
+        Optional<String> signal = text.map(name -> name.toUpperCase(Locale.ROOT).replaceFirst("^SIG", ""))
+                .filter(SIGNALS::contains);
+        if (text.isPresent() && signal.isEmpty()) {
+            top.addProblem(
+                    key,
+                    firstWord(text.get()) + " (expected: [/path/to/program, argument], or one of SIG"
+                            + String.join(", SIG", SIGNALS) + ")");
+        }
+        return signal;
     }
 
-    private static String signalName(String text) {
-        String name = text.toUpperCase(Locale.ROOT).replaceFirst("^SIG", "");
-        if (!SIGNALS.contains(name)) {
-            throw new IllegalArgumentException(
-                    "[/path/to/program, argument], or one of SIG" + String.join(", SIG", SIGNALS));
-        }
-        return name;
+    /** A command that was written as one text may have a password in an argument or in a leading variable. */
+    private static String firstWord(String command) {
+        return command.isBlank() ? "\"\"" : command.replaceFirst("(?s)(?<=\\S)([\\s=,]).+", "$1...");
     }
 
     Map<String, String> environment(Section top) {
@@ -94,7 +99,8 @@ final class CommandReader {
     private List<String> program(Section section, String key) {
         List<String> argv = section.list(key);
         if (!argv.isEmpty() && !isProgram(argv.get(0))) {
-            section.addProblem(key, argv.get(0) + " (expected: the absolute path of a program that can be executed)");
+            section.addProblem(
+                    key, firstWord(argv.get(0)) + " (expected: the absolute path of a program that can be executed)");
         }
         return argv;
     }
