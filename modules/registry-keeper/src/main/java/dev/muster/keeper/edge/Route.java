@@ -4,7 +4,6 @@ package dev.muster.keeper.edge;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.ServiceView;
-import dev.muster.config.TextFile;
 import dev.muster.keeper.manifest.Manifest;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -68,10 +67,7 @@ final class Route {
     Route(Manifest.Route definition, Path folder, Optional<ServiceView> view) throws IOException {
         this.definition = definition;
         this.view = view;
-        this.template = new RouteTemplate(
-                definition.template().isPresent()
-                        ? TextFile.read(definition.template().get())
-                        : RouteTemplate.NGINX);
+        this.template = RouteTemplate.read(definition.template());
         this.file = RouteFile.open(definition.file(), folder.resolve(definition.name()));
         this.acceptedText = file.accepted();
         this.confirmedAt = acceptedText.isPresent() ? file.confirmedAt() : Instant.EPOCH;

@@ -4,12 +4,14 @@ package dev.muster.keeper.edge;
 import dev.muster.files.DurableFile;
 import dev.muster.keeper.disk.ChecksummedFile;
 import dev.muster.keeper.disk.DamagedFileException;
+import dev.muster.keeper.rights.ForeignFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +41,7 @@ final class RouteFile {
     static RouteFile open(Path file, Path acceptedCopy) throws IOException {
         RouteFile routeFile = new RouteFile(file, acceptedCopy);
         Optional<String> accepted = routeFile.accepted();
-        if (accepted.isPresent() && !accepted.equals(readProxyFile(file))) {
+        if (accepted.isPresent() && !routeFile.contains(accepted.get())) {
             routeFile.offer(accepted.get());
         }
         return routeFile;
@@ -62,7 +64,7 @@ final class RouteFile {
 
     /** Writes content that the proxy's check has not accepted yet. */
     void offer(String text) throws IOException {
-        DurableFile.replace(file, text.getBytes(StandardCharsets.UTF_8));
+        ForeignFiles.replace(file, text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Saves the offered content as accepted. */
@@ -78,9 +80,9 @@ final class RouteFile {
                 text.getBytes(StandardCharsets.UTF_8));
         Optional<String> previous = accepted();
         if (previous.isPresent()) {
-            DurableFile.replace(file, previous.get().getBytes(StandardCharsets.UTF_8));
+            offer(previous.get());
         } else {
-            Files.deleteIfExists(file);
+            ForeignFiles.HOST.delete(file);
         }
     }
 
@@ -89,9 +91,12 @@ final class RouteFile {
         Files.setLastModifiedTime(acceptedCopy, FileTime.from(confirmedAt));
     }
 
-    private static Optional<String> readProxyFile(Path path) throws IOException {
-        return Files.exists(path)
-                ? Optional.of(new String(Files.readAllBytes(path), StandardCharsets.UTF_8))
-                : Optional.empty();
+    private boolean contains(String text) {
+        byte[] expected = text.getBytes(StandardCharsets.UTF_8);
+        try {
+            return Arrays.equals(expected, ForeignFiles.HOST.read(file, expected.length + 1));
+        } catch (IOException missingOrNotRegular) {
+            return false;
+        }
     }
 }

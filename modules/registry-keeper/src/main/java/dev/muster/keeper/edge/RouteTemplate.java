@@ -3,6 +3,10 @@ package dev.muster.keeper.edge;
 
 import dev.muster.client.Endpoint;
 import dev.muster.client.ServiceInstance;
+import dev.muster.config.TextFile;
+import dev.muster.keeper.manifest.FilePermissionCheck;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +43,22 @@ public final class RouteTemplate {
 
     public RouteTemplate(String text) {
         this.text = text;
+    }
+
+    /** Reads a file, or returns {@link #NGINX} without one. The file may have changed since its manifest was checked. */
+    static RouteTemplate read(Optional<Path> file) throws IOException {
+        if (file.isEmpty()) {
+            return new RouteTemplate(NGINX);
+        }
+        Optional<String> distrust = FilePermissionCheck.problem(file.get());
+        if (distrust.isPresent()) {
+            throw new IOException("template: " + distrust.get());
+        }
+        try {
+            return new RouteTemplate(TextFile.read(file.get()));
+        } catch (IOException e) {
+            throw new IOException("template: " + file.get() + ": " + e.getMessage(), e);
+        }
     }
 
     /**

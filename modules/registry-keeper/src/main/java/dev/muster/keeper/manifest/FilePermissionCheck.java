@@ -2,6 +2,8 @@
 package dev.muster.keeper.manifest;
 
 import dev.muster.config.FileProblem;
+import dev.muster.keeper.rights.ResolvedPath;
+import dev.muster.keeper.rights.UserIds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -10,24 +12,19 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Checks that only trusted users can modify a file, because the keeper executes its content. Compares numeric user ids,
- * because users in containers often have no name. Stateless.
+ * because users in containers often have no name. For root, the check includes the target of each link and all parent
+ * directories, so nobody else can replace the file between the check and the read. Stateless.
  */
-final class FilePermissionCheck {
-    private static final int ROOT = 0;
+public final class FilePermissionCheck {
     private static final Set<PosixFilePermission> WRITABLE_BY_OTHERS = PosixFilePermissions.fromString("----w--w-");
-
-    private static final Path STATUS = Path.of("/proc/self/status");
-    private static final Pattern EFFECTIVE_USER = Pattern.compile("\\nUid:\\s+[0-9]+\\s+([0-9]+)");
 
     private FilePermissionCheck() {}
 
     /** The reason why a file or folder is not trusted; empty if it is. */
-    static Optional<String> problem(Path path) {
+    public static Optional<String> problem(Path path) {
         try {
             return problem(path, user());
         } catch (IOException e) {
@@ -37,23 +34,27 @@ final class FilePermissionCheck {
 
     static Optional<String> problem(Path path, int user) throws IOException {
         int owner = (Integer) Files.getAttribute(path, "unix:uid", LinkOption.NOFOLLOW_LINKS);
-        if (owner != user && owner != ROOT) {
+        if (owner != user && owner != UserIds.ROOT) {
             return Optional.of(path + ": belongs to user " + Files.getOwner(path, LinkOption.NOFOLLOW_LINKS)
                     + " (expected: user " + user + ", who runs this, or root)");
         }
         Set<PosixFilePermission> granted = Files.getPosixFilePermissions(path);
-        return granted.stream().anyMatch(WRITABLE_BY_OTHERS::contains)
-                ? Optional.of(path + ": " + PosixFilePermissions.toString(granted)
-                        + " (expected: writable by its owner only; chmod go-w)")
+        if (granted.stream().anyMatch(WRITABLE_BY_OTHERS::contains)) {
+            return Optional.of(path + ": " + PosixFilePermissions.toString(granted)
+                    + " (expected: writable by its owner only; chmod go-w)");
+        }
+        return user == UserIds.ROOT
+                ? ResolvedPath.withContent(path)
+                        .controlByOthers()
+                        .map(reason -> path + ": " + reason
+                                + " (expected: a path that only root can change); move it, or use chown and chmod")
                 : Optional.empty();
     }
 
     /** The effective user id of this process. */
     static int user() throws IOException {
-        Matcher status = EFFECTIVE_USER.matcher(Files.readString(STATUS));
-        if (!status.find()) {
-            throw new IOException("no user in " + STATUS);
-        }
-        return Integer.parseInt(status.group(1));
+        return UserIds.of(ProcessHandle.current().pid())
+                .orElseThrow(() -> new IOException("no user in /proc/self/status"))
+                .effective();
     }
 }

@@ -5,6 +5,7 @@ import dev.muster.config.FileProblem;
 import dev.muster.config.TextFile;
 import dev.muster.config.UnreadableFileException;
 import dev.muster.config.document.Problems;
+import dev.muster.keeper.rights.ForeignFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,7 +94,7 @@ public record Manifests(
         Path file = folder.resolve(manifest.name() + ENDING);
         try {
             return Files.size(file) > MAX_FILE_BYTES
-                    || !TextFile.read(file).equals(manifest.source().text());
+                    || !TextFile.decode(ForeignFiles.HOST.read(file, (int) MAX_FILE_BYTES)).equals(manifest.source().text());
         } catch (IOException unreadable) {
             return false;
         }

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.rights;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A unit's user changes a path after the keeper has resolved it. */
+@Tag("system")
+@Timeout(120)
+final class ForeignFilesTest {
+    @TempDir
+    private Path folder;
+
+    @Test
+    void lateLinksAreNotFollowed() throws Exception {
+        try (TwoUsers users = new TwoUsers(folder)) {
+            Path conf = Files.createDirectory(users.home.resolve("conf"));
+            try (PinnedDirectory pinned = PinnedDirectory.open(ResolvedPath.HOST_ROOT, conf)) {
+                Files.move(conf, users.home.resolve("moved"));
+                users.link("conf", users.secret.getParent());
+                pinned.replace(Path.of("file"), new byte[0]);
+            }
+            assertThat(users.secret).hasContent("A=secret");
+            assertThatThrownBy(() -> PinnedDirectory.open(ResolvedPath.HOST_ROOT, conf))
+                    .hasMessageContaining("was replaced");
+        }
+    }
+
+    @Test
+    void fileIsCreatedOnlyWhereItsUserCanWrite() throws Exception {
+        try (TwoUsers users = new TwoUsers(folder)) {
+            int user = (Integer) Files.getAttribute(users.home, "unix:uid");
+            ForeignFiles files = ForeignFiles.seenBy(users.start("nobody", "").pid());
+            files.createFor(user, users.home.resolve("trigger"));
+            assertThat(users.home.resolve("trigger")).exists();
+            assertThatThrownBy(() -> files.createFor(user, users.secret.resolveSibling("trigger")))
+                    .hasMessageContaining("can write");
+        }
+    }
+
+    @Test
+    void loopOfLinksEnds() throws Exception {
+        try (TwoUsers users = new TwoUsers(folder)) {
+            Path loop = users.link("loop", Path.of("loop"));
+            assertThatThrownBy(() -> ForeignFiles.HOST.read(loop, 1)).hasMessageContaining("more than 40 links");
+        }
+    }
+}
