@@ -88,6 +88,10 @@ public final class IncidentArchive {
         return archive;
     }
 
+    public Path root() {
+        return root;
+    }
+
     /**
      * Starts a new incident.
      *

@@ -64,6 +64,10 @@ public record Account(String name, String uid, String gid, String home) {
                 "--");
     }
 
+    int id() {
+        return Integer.parseUnsignedInt(uid);
+    }
+
     public Map<String, String> variables() {
         return Map.of("HOME", home, "USER", name, "LOGNAME", name);
     }
@@ -71,6 +75,6 @@ public record Account(String name, String uid, String gid, String home) {
     /** Creates a log if necessary, and lets this user open it as {@code /dev/stderr}. */
     public void own(Path log) throws IOException {
         Files.write(log, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-        Files.setAttribute(log, "unix:uid", Integer.parseUnsignedInt(uid));
+        Files.setAttribute(log, "unix:uid", id());
     }
 }

@@ -7,9 +7,9 @@ import java.nio.charset.Charset;
 import java.nio.charset.CharsetEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -52,16 +52,21 @@ public final class Launcher {
      * What has to precede a command, so that it does not inherit blocked or ignored signals. A JVM blocks SIGQUIT, {@code nohup} ignores
      * SIGHUP, and a background job SIGINT. Empty on hosts with coreutils before 8.31.
      */
-    public synchronized List<String> signalReset() throws IOException {
+    private synchronized List<String> signalReset() throws IOException {
         if (signalReset == null) {
             List<String> command = List.of("/usr/bin/env", "--default-signal");
-            Process trial = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectOutput(DEV_NULL)
-                    .start();
-            signalReset = trial.onExit().join().exitValue() == 0 ? command : List.of();
+            signalReset = succeeds(command) ? command : List.of();
         }
         return signalReset;
+    }
+
+    /** Tries out the options of a system program. */
+    static boolean succeeds(List<String> command) throws IOException {
+        Process trial = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(DEV_NULL)
+                .start();
+        return trial.onExit().join().exitValue() == 0;
     }
 
     /**
@@ -75,19 +80,26 @@ public final class Launcher {
      * @throws IOException if the program cannot be started, or an argument cannot be encoded
      */
     public Process start(List<String> argv, Map<String, String> environment, Path folder, Path log) throws IOException {
-        if (!Files.isExecutable(Path.of(argv.get(0)))) {
-            throw new IOException(argv.get(0) + " cannot be executed");
-        }
+        return start(argv, environment, folder, log, Optional.empty(), false);
+    }
+
+    /** Starts a program, optionally as another user, and with the default handling of all signals. */
+    public Process start(
+            List<String> argv,
+            Map<String, String> environment,
+            Path folder,
+            Path log,
+            Optional<UserSwitch> user,
+            boolean resetsSignals)
+            throws IOException {
         for (String argument : argv) {
             checkEncodable(argument, argument);
         }
         for (var variable : environment.entrySet()) {
             checkEncodable(variable.getKey() + variable.getValue(), "the variable " + variable.getKey());
         }
-        List<String> command = new ArrayList<>();
-        command.add(setsid.toString());
-        command.addAll(argv);
-        ProcessBuilder builder = new ProcessBuilder(command)
+        checkPresent(Path.of(argv.get(0)), folder);
+        ProcessBuilder builder = new ProcessBuilder(argv)
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectInput(DEV_NULL)
@@ -95,7 +107,29 @@ public final class Launcher {
         Map<String, String> variables = builder.environment();
         variables.keySet().retainAll(INHERITED_VARIABLES);
         variables.putAll(environment);
+        user.ifPresentOrElse(other -> other.apply(builder), () -> prepend(List.of(setsid.toString()), builder));
+        if (resetsSignals) {
+            prepend(signalReset(), builder);
+        }
         return builder.start();
+    }
+
+    private static void prepend(List<String> wrapper, ProcessBuilder builder) {
+        builder.command(Stream.concat(wrapper.stream(), builder.command().stream()).toList());
+    }
+
+    /** A wrapper would report a missing program only by an exit code, and the JDK blames the wrapper for the directory. */
+    private static void checkPresent(Path program, Path folder) throws IOException {
+        if (!Files.isExecutable(program) || Files.isDirectory(program)) {
+            throw new IOException("the program " + program
+                    + (Files.notExists(program) ? " does not exist" : " cannot be executed")
+                    + " (expected: an executable file)");
+        }
+        if (!Files.isDirectory(folder) || !Files.isExecutable(folder)) {
+            throw new IOException("the working directory " + folder
+                    + (Files.notExists(folder) ? " does not exist" : " cannot be entered")
+                    + " (expected: an accessible directory)");
+        }
     }
 
     /** Checks that the locale's encoding can represent a text. The JDK silently replaces unsupported characters. */

@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.process;
 
+import dev.muster.keeper.rights.ForeignFiles;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** The pid file of a daemon. A stale file may name any process, so file and process have to be younger than the launch. Immutable. */
-public record PidFile(Path path, Processes processes) {
+/**
+ * The pid file of a daemon. A stale or forged file may name any process, so file and process have to be younger than the
+ * launch, and the process has to belong to the unit's user. Not thread-safe.
+ */
+public record PidFile(Path path, Processes processes, UnitUser user) {
     private static final int MAX_BYTES = 64;
 
     /**
@@ -28,7 +30,7 @@ public record PidFile(Path path, Processes processes) {
         return new Launch(processes.bootId(), processes.nowTicks(), version(content()));
     }
 
-    /** The running process that the file names; empty if the file is missing, incomplete or stale. */
+    /** The running process that the file names; empty if the file is missing, incomplete, stale or forged. */
     public Optional<ProcessId> read(Launch launch) {
         String content = content();
         if (!content.matches("[0-9]{1,10}") || version(content).equals(launch.staleFile())) {
@@ -36,7 +38,8 @@ public record PidFile(Path path, Processes processes) {
         }
         return processes
                 .find(Long.parseLong(content))
-                .filter(id -> id.boot().equals(launch.boot()) && id.startTicks() >= launch.ticks());
+                .filter(id -> id.boot().equals(launch.boot()) && id.startTicks() >= launch.ticks())
+                .filter(user::owns);
     }
 
     private String version(String content) {
@@ -45,11 +48,8 @@ public record PidFile(Path path, Processes processes) {
 
     /** The first line. PostgreSQL writes further ones. */
     private String content() {
-        if (!Files.isRegularFile(path)) {
-            return "";
-        }
-        try (InputStream bytes = Files.newInputStream(path)) {
-            return new String(bytes.readNBytes(MAX_BYTES), StandardCharsets.ISO_8859_1)
+        try {
+            return new String(ForeignFiles.HOST.read(path, MAX_BYTES), StandardCharsets.ISO_8859_1)
                     .strip()
                     .lines()
                     .findFirst()

@@ -49,12 +49,13 @@ public final class ProcessFamily {
         return new ProcessFamily(processes, leader, leader.pid());
     }
 
-    /** The family of a daemon. A session with a process from before the launch belongs to somebody else. */
-    public static ProcessFamily ofDaemon(Processes processes, ProcessId daemon, PidFile.Launch launch) {
+    /** The family of a daemon. A session with a process from before the launch, or of another user, belongs to somebody else. */
+    public static ProcessFamily ofDaemon(Processes processes, ProcessId daemon, PidFile.Launch launch, UnitUser user) {
         long session = processes.sessionOf(daemon);
         boolean isOwn = session != 0
                 && launch.ticks() > 0
-                && processes.findSession(session).stream().allMatch(member -> member.startTicks() >= launch.ticks());
+                && processes.findSession(session).stream()
+                        .allMatch(member -> member.startTicks() >= launch.ticks() && user.owns(member));
         return new ProcessFamily(processes, daemon, isOwn ? session : daemon.pid());
     }
 

@@ -3,6 +3,7 @@ package dev.muster.keeper.process;
 
 import dev.muster.host.ProcFiles;
 import dev.muster.host.ProcFiles.HostProcess;
+import dev.muster.keeper.rights.UserIds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -62,6 +63,11 @@ public final class Processes {
     /** Whether the process exists and SIGSTOP has stopped it. */
     public boolean isStopped(ProcessId id) {
         return isAlive(id) && proc.find(id.pid()).filter(HostProcess::paused).isPresent();
+    }
+
+    /** See {@link UserIds#hasFewerRights}. */
+    public boolean hasFewerRights(ProcessId id) {
+        return UserIds.hasFewerRights(id.pid());
     }
 
     /** Whether the process is a Java virtual machine. */

@@ -5,6 +5,7 @@ import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.process.Exit;
 import dev.muster.keeper.process.Launcher;
 import dev.muster.keeper.process.ProcessId;
+import dev.muster.keeper.process.UnitUser;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -107,7 +108,10 @@ final class BeforeCommand {
     }
 
     private List<ProcessId> findMarked() {
-        return context.processes().findMarked(Launcher.MARK_VARIABLE + "=" + marker);
+        UnitUser user = UnitUser.of(Optional.ofNullable(current).flatMap(run -> run.manifest().launch().user()));
+        return context.processes().findMarked(Launcher.MARK_VARIABLE + "=" + marker).stream()
+                .filter(user::mayHaveStarted)
+                .toList();
     }
 
     private static Duration timeLimit(Preparation preparation) {

@@ -10,12 +10,12 @@ import dev.muster.keeper.process.PidFile;
 import dev.muster.keeper.process.ProcessFamily;
 import dev.muster.keeper.process.ProcessId;
 import dev.muster.keeper.process.Processes;
+import dev.muster.keeper.process.UnitUser;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +33,7 @@ final class ProcessDriver {
     private final KeeperContext context;
     private final Processes processes;
     private final Optional<PidFile> pidFile;
+    private final UnitUser user;
     private final long oomKills;
 
     /** Only while it runs, and if this keeper has started it. Other processes are polled. */
@@ -56,7 +57,8 @@ final class ProcessDriver {
         this.secrets = secrets;
         this.context = context;
         this.processes = context.processes();
-        this.pidFile = process.manifest().pidFile().map(path -> new PidFile(path, processes));
+        this.user = UnitUser.of(process.manifest().launch().user());
+        this.pidFile = process.manifest().pidFile().map(path -> new PidFile(path, processes, user));
         this.oomKills = processes.oomKills();
     }
 
@@ -75,12 +77,7 @@ final class ProcessDriver {
     boolean knowsEnvironment(Instant now) {
         if (environment.isEmpty() && now.isAfter(nextLookup)) {
             try {
-                environment = Optional.of(secrets.add(ProgramEnvironment.adopted(
-                        process.manifest(),
-                        process.id()
-                                .filter(processes::isAlive)
-                                .map(processes::environment)
-                                .orElse(Map.of()))));
+                environment = Optional.of(secrets.add(ProgramEnvironment.adopted(process.manifest(), process.id(), processes)));
             } catch (IOException e) {
                 nextLookup = now.plus(LOOKUP_RETRY);
                 LOG.warn("{} is not probed for now: {}", process.manifest().unit(), e.getMessage());
@@ -127,7 +124,7 @@ final class ProcessDriver {
             return true;
         }
         // Only the mark proves that a session with the stored number is still that of the unit.
-        Optional<ProcessId> oldest = context.findMarked(process.manifest().unit(), process.start()).stream()
+        Optional<ProcessId> oldest = findMarked().stream()
                 .filter(id -> stored.isEmpty()
                         || processes.sessionOf(id) == stored.get().pid())
                 .findFirst();
@@ -139,7 +136,7 @@ final class ProcessDriver {
         ProcessId found = oldest.get();
         long session = processes.sessionOf(found);
         if (stored.isEmpty() && pidFile.isPresent()) {
-            family = Optional.of(ProcessFamily.ofDaemon(processes, found, process.launch()));
+            family = Optional.of(ProcessFamily.ofDaemon(processes, found, process.launch(), user));
             return true;
         }
         if (session == found.pid()) {
@@ -148,7 +145,7 @@ final class ProcessDriver {
         }
         // The process has ended, and has left others behind.
         family = stored.map(leader -> ProcessFamily.ofLeader(processes, leader))
-                .or(() -> Optional.of(ProcessFamily.ofDaemon(processes, found, process.launch())));
+                .or(() -> Optional.of(ProcessFamily.ofDaemon(processes, found, process.launch(), user)));
         if (!process.isRetiring()) {
             kill();
             family = Optional.empty();
@@ -184,7 +181,7 @@ final class ProcessDriver {
         process.identified(id);
         family = Optional.of(
                 pidFile.isPresent()
-                        ? ProcessFamily.ofDaemon(processes, id, process.launch())
+                        ? ProcessFamily.ofDaemon(processes, id, process.launch(), user)
                         : ProcessFamily.ofLeader(processes, id));
     }
 
@@ -209,7 +206,7 @@ final class ProcessDriver {
         }
         // What remains of a crash would keep ports and files open.
         kill();
-        family = unknownDaemon().map(daemon -> ProcessFamily.ofDaemon(processes, daemon, process.launch()));
+        family = unknownDaemon().map(daemon -> ProcessFamily.ofDaemon(processes, daemon, process.launch(), user));
         return family.isPresent() ? Optional.empty() : Optional.ofNullable(exit);
     }
 
@@ -217,8 +214,14 @@ final class ProcessDriver {
     private Optional<ProcessId> unknownDaemon() {
         return pidFile.filter(file -> process.id().isEmpty())
                 .flatMap(file -> file.read(process.launch())
-                        .or(() -> context.findMarked(process.manifest().unit(), process.start()).stream()
+                        .or(() -> findMarked().stream()
                                 .findFirst()));
+    }
+
+    private List<ProcessId> findMarked() {
+        return context.findMarked(process.manifest().unit(), process.start()).stream()
+                .filter(user::mayHaveStarted)
+                .toList();
     }
 
     private void reapChild() {
@@ -279,7 +282,7 @@ final class ProcessDriver {
     }
 
     private List<ProcessId> strays() {
-        return process.manifest().keepsDetached() ? List.of() : context.findMarked(process.manifest().unit(), process.start());
+        return process.manifest().keepsDetached() ? List.of() : findMarked();
     }
 
     void kill() {

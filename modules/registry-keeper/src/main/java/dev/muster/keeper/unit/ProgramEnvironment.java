@@ -6,20 +6,21 @@ import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Template;
 import dev.muster.keeper.process.Account;
 import dev.muster.keeper.process.Launcher;
+import dev.muster.keeper.process.ProcessId;
+import dev.muster.keeper.process.Processes;
+import dev.muster.keeper.process.UserSwitch;
 import java.io.IOException;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * What the keys {@code environment-file} and {@code user} mean at one moment. A process keeps it for its probes and commands. Immutable.
  *
  * @param variables those of the files
- * @param prefix precedes each command, to change the user
+ * @param userSwitch empty if the commands run as the keeper's user
  */
-record ProgramEnvironment(Map<String, String> variables, Optional<Account> account, List<String> prefix) {
+record ProgramEnvironment(Map<String, String> variables, Optional<Account> account, Optional<UserSwitch> userSwitch) {
     /** Tells a library in the process in which service the keeper lists it. */
     static final String LISTED_AS_VARIABLE = "MUSTER_LISTED_AS";
 
@@ -27,8 +28,20 @@ record ProgramEnvironment(Map<String, String> variables, Optional<Account> accou
         return of(manifest, EnvironmentFile.read(manifest.launch().environmentFiles()));
     }
 
-    /** For a process that runs with these variables. Its files may have changed since, or be gone. */
-    static ProgramEnvironment adopted(Manifest manifest, Map<String, String> actual) throws IOException {
+    /**
+     * For a process of the previous keeper, whose files may have changed since, or be gone. A process can overwrite its
+     * variables, so commands of root get none from a process that has dropped its privileges.
+     */
+    static ProgramEnvironment adopted(Manifest manifest, Optional<ProcessId> process, Processes processes)
+            throws IOException {
+        Optional<ProcessId> running = process.filter(processes::isAlive);
+        ProgramEnvironment actual = withActual(manifest, running.map(processes::environment).orElse(Map.of()));
+        boolean wouldLendRights = actual.userSwitch.isEmpty()
+                && running.filter(processes::hasFewerRights).isPresent();
+        return wouldLendRights ? read(manifest) : actual;
+    }
+
+    private static ProgramEnvironment withActual(Manifest manifest, Map<String, String> actual) throws IOException {
         Map<String, String> variables = new HashMap<>();
         try {
             variables.putAll(EnvironmentFile.read(manifest.launch().environmentFiles()));
@@ -44,10 +57,10 @@ record ProgramEnvironment(Map<String, String> variables, Optional<Account> accou
     private static ProgramEnvironment of(Manifest manifest, Map<String, String> variables) throws IOException {
         Optional<String> user = manifest.launch().user();
         if (user.isEmpty()) {
-            return new ProgramEnvironment(variables, Optional.empty(), List.of());
+            return new ProgramEnvironment(variables, Optional.empty(), Optional.empty());
         }
         Account account = Account.named(user.get());
-        return new ProgramEnvironment(variables, Optional.of(account), account.commandPrefix());
+        return new ProgramEnvironment(variables, Optional.of(account), UserSwitch.to(account));
     }
 
     /** All variables. The manifest overrides its files, so that a port in a file cannot defeat {@code port: auto}. */
@@ -62,11 +75,8 @@ record ProgramEnvironment(Map<String, String> variables, Optional<Account> accou
     /** Without these keys, a probe gets nothing of the unit, as up to release 0.5.0. */
     void setUpProbe(ProcessBuilder probe, Manifest manifest, Map<String, Integer> ports) {
         if (account.isPresent() || !manifest.launch().environmentFiles().isEmpty()) {
-            probe.command(Stream.concat(prefix.stream(), probe.command().stream())
-                            .toList())
-                    .directory(manifest.folder().toFile())
-                    .environment()
-                    .putAll(merge(manifest, ports));
+            probe.directory(manifest.folder().toFile()).environment().putAll(merge(manifest, ports));
+            userSwitch.ifPresent(user -> user.apply(probe));
         }
     }
 

@@ -11,6 +11,7 @@ import dev.muster.keeper.process.Launcher;
 import dev.muster.keeper.process.NginxWorkers;
 import dev.muster.keeper.process.ProcessId;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +34,7 @@ final class UnitPrograms {
 
     private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(1);
     private static final int MAX_REASON_CHARS = 300;
+    private static final int MAX_CHECK_BYTES = 1 << 20;
 
     private final Manifest manifest;
     private final KeeperContext context;
@@ -160,17 +162,21 @@ final class UnitPrograms {
         try {
             Files.deleteIfExists(outputFile);
             int exitCode = run(manifest.check(), outputFile);
-            String output = Files.exists(outputFile) ? Files.readString(outputFile, StandardCharsets.ISO_8859_1) : "";
-            Files.writeString(
-                    log, output, StandardCharsets.ISO_8859_1, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-            String line = secrets.hideIn(
-                            new String(output.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8))
+            byte[] output = Files.exists(outputFile) ? readBeginning(outputFile) : new byte[0];
+            Files.write(log, output, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            String line = secrets.hideIn(new String(output, StandardCharsets.UTF_8))
                     .strip()
                     .replaceAll("\\s*\\n\\s*", "; ");
             return new Routes.Check(
                     exitCode, line.length() > MAX_REASON_CHARS ? line.substring(0, MAX_REASON_CHARS) : line);
         } catch (IOException e) {
             return new Routes.Check(-1, FileProblem.reason(e));
+        }
+    }
+
+    private static byte[] readBeginning(Path output) throws IOException {
+        try (InputStream bytes = Files.newInputStream(output)) {
+            return bytes.readNBytes(MAX_CHECK_BYTES);
         }
     }
 
@@ -208,17 +214,24 @@ final class UnitPrograms {
         if (!marker.isEmpty()) {
             variables.put(Launcher.MARK_VARIABLE, marker);
         }
+        if (environment.userSwitch().isPresent()) {
+            environment.userSwitch().get().requireNoControlOf(context.data().resolve("units"));
+            environment.userSwitch().get().requireNoControlOf(context.data().resolve("logs"));
+            environment.userSwitch().get().requireNoControlOf(context.archive().root());
+        }
         if (environment.account().isPresent()) {
             environment.account().get().own(output);
         }
         LaunchCommand command = change.apply(new LaunchCommand(fill(argv), variables));
-        List<String> words = new ArrayList<>();
-        if (manifest.signals().stop().isPresent() || manifest.signals().reload().isPresent()) {
-            words.addAll(context.launcher().signalReset());
-        }
-        words.addAll(environment.prefix());
-        words.addAll(command.argv());
-        return context.launcher().start(words, command.environment(), manifest.folder(), output);
+        boolean resetsSignals = manifest.signals().stop().isPresent() || manifest.signals().reload().isPresent();
+        return context.launcher()
+                .start(
+                        command.argv(),
+                        command.environment(),
+                        manifest.folder(),
+                        output,
+                        environment.userSwitch(),
+                        resetsSignals);
     }
 
     private List<String> fill(List<String> argv) throws IOException {

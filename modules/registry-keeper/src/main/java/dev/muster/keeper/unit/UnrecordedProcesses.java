@@ -7,6 +7,7 @@ import dev.muster.keeper.process.PidFile;
 import dev.muster.keeper.process.ProcessFamily;
 import dev.muster.keeper.process.ProcessId;
 import dev.muster.keeper.process.Processes;
+import dev.muster.keeper.process.UnitUser;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -78,13 +79,14 @@ final class UnrecordedProcesses {
      */
     List<ProcessId> stop(Manifest manifest, long firstUnknown, List<ProcessId> adopted) {
         Processes processes = context.processes();
-        Map<Long, ProcessId> sessions = new TreeMap<>();
-        Stream.concat(notes.keySet().stream().filter(processes::isAlive), findMarked(manifest, firstUnknown))
+        UnitUser user = UnitUser.of(manifest.launch().user());
+Map<Long, ProcessId> sessions = new TreeMap<>();
+        Stream.concat(notes.keySet().stream().filter(processes::isAlive), findMarked(manifest, firstUnknown).filter(user::mayHaveStarted))
                 .sorted(Comparator.comparingLong(ProcessId::startTicks).thenComparingLong(ProcessId::pid))
                 .forEach(id -> sessions.putIfAbsent(processes.sessionOf(id), id));
         adopted.stream().filter(processes::isAlive).map(processes::sessionOf).forEach(sessions::remove);
         for (ProcessId oldest : sessions.values()) {
-            ProcessFamily family = ProcessFamily.ofDaemon(processes, oldest, new PidFile.Launch(oldest.boot(), oldest.startTicks(), ""));
+            ProcessFamily family = ProcessFamily.ofDaemon(processes, oldest, new PidFile.Launch(oldest.boot(), oldest.startTicks(), ""), user);
             family.stopWith(manifest.signals().stop());
             family.terminate();
             stopping.add(family);

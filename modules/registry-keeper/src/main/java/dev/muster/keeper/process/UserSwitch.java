@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.process;
+
+import dev.muster.keeper.rights.ResolvedPath;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Lets a command of a root keeper run as another user. The wrappers up to {@code setpriv} run as root, where the loader
+ * and the modules of the name service obey variables such as LD_PRELOAD. So all variables pass the wrappers under
+ * neutral names, and get their own names back after the switch. No value is an argument, because arguments are public.
+ * Immutable.
+ */
+public final class UserSwitch {
+    private static final String ENV = "/usr/bin/env";
+    private static final String CARRIER = "MUSTER_V";
+    private static final Pattern SHELL_NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
+
+    private final int user;
+    private final List<String> setpriv;
+    private final String setsid;
+    private final boolean envExpands;
+
+    UserSwitch(Account account, boolean envExpands) throws IOException {
+        this.user = account.id();
+        this.setpriv = account.commandPrefix();
+        this.setsid = Launcher.systemProgram("setsid").toString();
+        this.envExpands = envExpands;
+    }
+
+    /**
+     * Empty if the keeper runs as this user.
+     *
+     * @throws IOException if the keeper cannot change its user
+     */
+    public static Optional<UserSwitch> to(Account account) throws IOException {
+        return account.commandPrefix().isEmpty()
+                ? Optional.empty()
+                : Optional.of(new UserSwitch(account, Launcher.succeeds(List.of(ENV, "-S", "-i -C / --"))));
+    }
+
+    /** Throws if the user could replace files in this directory, which the keeper trusts. */
+    public void requireNoControlOf(Path directory) throws IOException {
+        Optional<String> control = (Files.exists(directory) ? ResolvedPath.withContent(directory) : ResolvedPath.of(directory))
+                .controlBy(user);
+        if (control.isPresent()) {
+            throw new IOException("the unit's user could change the keeper's files in " + directory + ": "
+                    + control.get() + " (expected: a path that only root can change); move it, or use chown and chmod");
+        }
+    }
+
+    /** Wraps a command that has its variables and its directory. A new session keeps it from the keeper's terminal. */
+    public void apply(ProcessBuilder command) {
+        Path folder = Objects.requireNonNull(command.directory()).toPath();
+        // Root would follow a link of the user into a directory that the user cannot reach.
+        Optional<Path> enteredByUser = Optional.of(folder).filter(this::canRedirect);
+        List<String> carriers = disguise(command.environment());
+        List<String> words = new ArrayList<>(List.of(setsid));
+        words.addAll(setpriv);
+        words.addAll(envExpands ? restoreWithEnv(carriers, enteredByUser) : restoreWithShell(carriers, enteredByUser));
+        if (command.command().get(0).contains("=")) {
+            // env would take the program for a variable. Without options, setpriv only executes it.
+            words.addAll(List.of(setpriv.get(0), "--"));
+        }
+        words.addAll(command.command());
+        command.command(words).directory(enteredByUser.isPresent() ? new File("/") : folder.toFile());
+    }
+
+    private boolean canRedirect(Path folder) {
+        try {
+            return ResolvedPath.of(folder).controlBy(user).isPresent();
+        } catch (IOException unknown) {
+            return true;
+        }
+    }
+
+    /** Moves each NAME=value into a carrier, and returns their names. The next keeper has to see the mark at any time. */
+    private List<String> disguise(Map<String, String> variables) {
+        Map<String, String> carried = new HashMap<>(variables);
+        // A shell cannot set a name such as server.port, and no system library reads one.
+        carried.keySet().removeIf(name -> !envExpands && !SHELL_NAME.matcher(name).matches());
+        variables.keySet().removeIf(name -> carried.containsKey(name) && !name.equals(Launcher.MARK_VARIABLE));
+        List<String> carriers = new ArrayList<>();
+        carried.forEach((name, value) -> {
+            String carrier = CARRIER + carriers.size();
+            carriers.add(carrier);
+            variables.put(carrier, name + "=" + value);
+        });
+        return carriers;
+    }
+
+    /** env expands the variables before -i removes them, and does not split their values. */
+    private static List<String> restoreWithEnv(List<String> carriers, Optional<Path> folder) {
+        List<String> words = new ArrayList<>(List.of(ENV));
+        folder.ifPresent(path -> words.addAll(List.of("-C", path.toString())));
+        words.add("-S");
+        words.add(carriers.stream().map(name -> " ${" + name + "}").collect(Collectors.joining("", "-i --", "")));
+        return words;
+    }
+
+    /** For BusyBox, and coreutils before 8.30. */
+    private static List<String> restoreWithShell(List<String> carriers, Optional<Path> folder) {
+        String script = carriers.stream()
+                .map(name -> "command export \"$" + name + "\"; unset " + name + "; ")
+                .collect(Collectors.joining("", folder.isPresent() ? "cd -P \"$0\" || exit; " : "", "exec \"$@\""));
+        return List.of("/bin/sh", "-c", script, folder.map(Path::toString).orElse("sh"));
+    }
+}
