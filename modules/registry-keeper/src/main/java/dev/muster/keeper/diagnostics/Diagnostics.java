@@ -42,6 +42,7 @@ public final class Diagnostics {
     private static final Duration HUNG_TIMEOUT = Duration.ofSeconds(1);
     private static final long MAX_OUTPUT_BYTES = 16L << 20;
     private static final long MAX_LOG_BYTES = 256L << 10;
+    private static final long MAX_ANSWER_BYTES = 64L << 10;
     private static final int MAX_LISTED_THREADS = 1000;
     private static final String HEAP_FILE = "heap.hprof.gz";
 
@@ -146,11 +147,12 @@ public final class Diagnostics {
                     return files.finish(HEAP_FILE, 0, false, refusal.get(), start);
                 }
                 ByteArrayOutputStream answer = new ByteArrayOutputStream();
+                OutputStream bounded = new BoundedOutput(answer, MAX_ANSWER_BYTES);
                 HeapDumpTransfer.write(
                         target.pid(),
                         file,
                         used,
-                        path -> runCommand("GC.heap_dump -gz=1 \"" + path + "\"", HEAP_DUMP_TIMEOUT, answer));
+                        path -> runCommand("GC.heap_dump -gz=1 \"" + path + "\"", HEAP_DUMP_TIMEOUT, bounded));
                 String text = answer.toString(StandardCharsets.UTF_8).strip();
                 boolean exists = Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS);
                 bytes = exists ? Files.size(file) : 0;
@@ -163,7 +165,7 @@ public final class Diagnostics {
 
         private long usedHeap() throws IOException {
             ByteArrayOutputStream info = new ByteArrayOutputStream();
-            runCommand("GC.heap_info", SLOW_TIMEOUT, info);
+            runCommand("GC.heap_info", SLOW_TIMEOUT, new BoundedOutput(info, MAX_ANSWER_BYTES));
             return UsedHeap.bytes(info.toString(StandardCharsets.UTF_8))
                     .orElseThrow(() -> new IOException("how much of the heap is in use is not known"));
         }

@@ -5,14 +5,22 @@ import dev.muster.keeper.jvm.AttachException.Kind;
 import dev.muster.keeper.process.KillCommand;
 import dev.muster.keeper.process.ProcessId;
 import dev.muster.keeper.process.Processes;
+import dev.muster.keeper.rights.ForeignFiles;
+import dev.muster.keeper.rights.UserIds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipal;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
+import jdk.net.ExtendedSocketOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,6 +79,23 @@ final class AttachSocket {
         return socket;
     }
 
+    /** The JVM's user can replace the socket with a link after {@link #path} has checked it. */
+    void checkPeer(SocketChannel channel) throws IOException {
+        if (!UserIds.hasFewerRights(process.pid())) {
+            return;
+        }
+        UserPrincipal peer = channel.getOption(ExtendedSocketOptions.SO_PEERCRED).user();
+        try {
+            if (!peer.equals(Files.getOwner(proc))) {
+                throw new AttachException(
+                        Kind.REFUSED,
+                        "user " + peer + " listens on the socket of " + process.pid() + " (expected: the JVM's user)");
+            }
+        } catch (NoSuchFileException e) {
+            throw processEnded();
+        }
+    }
+
     boolean exists() {
         try {
             return Files.exists(temporaryFile(".java_pid"), LinkOption.NOFOLLOW_LINKS);
@@ -107,7 +132,7 @@ final class AttachSocket {
         }
         signals++;
         try {
-            Files.createFile(temporaryFile(".attach_pid"));
+            ForeignFiles.seenBy(process.pid()).createFor(owner(), triggerFile());
             requested = true;
         } catch (FileAlreadyExistsException e) {
             // Another tool is attaching at the same time. Its trigger file has the same effect.
@@ -123,7 +148,7 @@ final class AttachSocket {
         }
         requested = false;
         try {
-            Files.deleteIfExists(temporaryFile(".attach_pid"));
+            ForeignFiles.seenBy(process.pid()).delete(triggerFile());
         } catch (IOException e) {
             LOG.debug("cannot delete the trigger file for process {}", process.pid(), e);
         }
@@ -147,7 +172,11 @@ final class AttachSocket {
     }
 
     private boolean isJvm() throws IOException {
-        return Files.readString(proc.resolve("maps")).contains("/libjvm.so");
+        try (Stream<String> maps = Files.lines(proc.resolve("maps"), StandardCharsets.ISO_8859_1)) {
+            return maps.anyMatch(line -> line.contains("/libjvm.so"));
+        } catch (UncheckedIOException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     private AttachException notAJvm() {
@@ -164,6 +193,11 @@ final class AttachSocket {
     private Path temporaryFile(String name) throws IOException {
         List<String> pids = status("NSpid:");
         return proc.resolve("root/tmp").resolve(name + pids.get(pids.size() - 1));
+    }
+
+    /** The path as the JVM sees it. */
+    private Path triggerFile() throws IOException {
+        return Path.of("/tmp").resolve(temporaryFile(".attach_pid").getFileName());
     }
 
     private int owner() throws IOException {

@@ -103,6 +103,7 @@ public final class AttachedJvm {
         long deadline = System.nanoTime() + timeout.toNanos();
         try (Selector selector = Selector.open();
                 SocketChannel channel = connect(deadline)) {
+            socket.checkPeer(channel);
             SelectionKey key = channel.register(selector, SelectionKey.OP_WRITE);
             ByteBuffer request = request(command);
             while (request.hasRemaining()) {
@@ -211,8 +212,11 @@ public final class AttachedJvm {
                     throw new AttachException(Kind.REFUSED, "process " + process.pid() + " sent an invalid response");
                 }
             }
-            OutputStream to = code.toString().equals("0") ? answer : refusal;
-            to.write(buffer.array(), buffer.position(), buffer.remaining());
+            if (code.toString().equals("0")) {
+                answer.write(buffer.array(), buffer.position(), buffer.remaining());
+            } else if (refusal.size() < BUFFER_BYTES) {
+                refusal.write(buffer.array(), buffer.position(), buffer.remaining());
+            }
         }
         if (inCode) {
             throw connectionBroken(new IOException("the connection ended"));

@@ -2,6 +2,7 @@
 package dev.muster.keeper.jvm;
 
 import dev.muster.keeper.process.ProcessId;
+import dev.muster.keeper.rights.ForeignFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,9 +11,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -44,15 +43,13 @@ public final class CounterFile implements Closeable {
             Optional<Path> file = maps.filter(line -> line.contains("/hsperfdata_"))
                     .map(MAPPING::matcher)
                     .filter(Matcher::matches)
-                    .map(mapping -> JvmFiles.path(process, "root/" + mapping.group(1)))
-                    .filter(path -> Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS))
+                    .map(mapping -> Path.of("/", mapping.group(1)))
                     .findFirst();
             if (file.isEmpty()) {
                 return Optional.empty();
             }
-            int size = (int) Math.min(MAX_BYTES, Files.size(file.get()));
-            return Optional.of(new CounterFile(
-                    FileChannel.open(file.get(), StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS), size));
+            int size = (int) Math.min(MAX_BYTES, Files.size(JvmFiles.path(process, "root" + file.get())));
+            return Optional.of(new CounterFile(ForeignFiles.seenBy(process.pid()).open(file.get()), size));
         } catch (IOException | UncheckedIOException | InvalidPathException e) {
             return Optional.empty();
         }

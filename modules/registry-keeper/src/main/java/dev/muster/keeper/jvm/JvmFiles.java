@@ -3,11 +3,18 @@ package dev.muster.keeper.jvm;
 
 import dev.muster.host.ProcFiles;
 import dev.muster.keeper.process.ProcessId;
+import dev.muster.keeper.rights.ForeignFiles;
+import dev.muster.keeper.rights.UserIds;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -49,6 +56,45 @@ public final class JvmFiles {
         } catch (IOException | UncheckedIOException e) {
             return List.of();
         }
+    }
+
+    /**
+     * Opens a result of {@link #redirectedOutput} or {@link #openLogs}. With O_PATH, a process gets a descriptor for a
+     * file or device that it must not read. So root requires a descriptor for writing, and opens the file by its name.
+     */
+    @SuppressWarnings("try") // The channel is used through /proc.
+    public static RandomAccessFile openOutput(ProcessId process, Path descriptor) throws IOException {
+        if (!UserIds.hasFewerRights(process.pid())) {
+            return new RandomAccessFile(descriptor.toFile(), "r");
+        }
+        BasicFileAttributes file = Files.readAttributes(descriptor, BasicFileAttributes.class);
+        Set<PosixFilePermission> access = Files.getPosixFilePermissions(descriptor, LinkOption.NOFOLLOW_LINKS);
+        if (!file.isRegularFile() || !access.contains(PosixFilePermission.OWNER_WRITE)) {
+            throw new IOException(descriptor + " (expected: a regular file that is open for writing)");
+        }
+        // An interrupt would close a channel, so the caller gets the same file in another form.
+        try (FileChannel unused = ForeignFiles.seenBy(process.pid()).open(target(process, descriptor));
+                Stream<Path> own = Files.list(Path.of("/proc/self/fd"))) {
+            Path opened = own.filter(each -> hasKey(each, file.fileKey()))
+                    .findFirst()
+                    .orElseThrow(() -> new IOException(descriptor + " was replaced while the keeper opened it"));
+            return new RandomAccessFile(opened.toFile(), "r");
+        }
+    }
+
+    private static boolean hasKey(Path file, Object key) {
+        try {
+            return key.equals(Files.readAttributes(file, BasicFileAttributes.class).fileKey());
+        } catch (IOException closed) {
+            return false;
+        }
+    }
+
+    /** Where a link in {@code /proc} leads, as the process sees it. */
+    static Path target(ProcessId process, Path link) throws IOException {
+        Path root = Files.readSymbolicLink(path(process, "root"));
+        Path target = Files.readSymbolicLink(link);
+        return Path.of("/").resolve(target.startsWith(root) ? root.relativize(target) : target);
     }
 
     /** Whether the keeper's user may inspect the process. */

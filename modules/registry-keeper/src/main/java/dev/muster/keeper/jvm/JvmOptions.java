@@ -2,6 +2,8 @@
 package dev.muster.keeper.jvm;
 
 import dev.muster.keeper.process.ProcessId;
+import dev.muster.keeper.rights.ForeignFiles;
+import dev.muster.keeper.rights.UserIds;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -171,6 +173,10 @@ public final class JvmOptions {
                         .isBefore(Instant.now().minus(age));
         if (!unchanged || !Files.isRegularFile(file) || Files.size(file) > MAX_FILE_BYTES) {
             throw new IOException(name + " has changed, or is not a small regular file");
+        }
+        if (UserIds.hasFewerRights(process.pid())) {
+            Path seen = JvmFiles.target(process, JvmFiles.path(process, "cwd")).resolve(name);
+            return new String(ForeignFiles.seenBy(process.pid()).read(seen, MAX_FILE_BYTES), StandardCharsets.UTF_8);
         }
         try (InputStream in = Files.newInputStream(file)) {
             return new String(in.readNBytes(MAX_FILE_BYTES), StandardCharsets.UTF_8);

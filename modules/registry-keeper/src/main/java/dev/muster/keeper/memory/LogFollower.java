@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.memory;
 
+import dev.muster.keeper.jvm.JvmFiles;
+import dev.muster.keeper.process.ProcessId;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -8,6 +10,7 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +31,19 @@ final class LogFollower implements Closeable {
         this.path = path;
         this.start = from.equals(LogPosition.END) ? LogPosition.endOf(path) : from;
         this.position = start;
+    }
+
+    /** Follows a file that a process has open; empty if the keeper cannot or must not read it. */
+    static Optional<LogFollower> ofDescriptor(ProcessId process, Path descriptor, LogPosition from) {
+        try {
+            RandomAccessFile file = JvmFiles.openOutput(process, descriptor);
+            LogFollower follower =
+                    new LogFollower(descriptor, from.equals(LogPosition.END) ? LogPosition.endOf(file) : from);
+            follower.file = file;
+            return Optional.of(follower);
+        } catch (IOException e) {
+            return Optional.empty();
+        }
     }
 
     /**

@@ -27,6 +27,14 @@ public record LogPosition(long offset, long checksum) {
 
     static LogPosition endOf(Path log) {
         try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {
+            return endOf(file);
+        } catch (IOException e) {
+            return START;
+        }
+    }
+
+    static LogPosition endOf(RandomAccessFile file) {
+        try {
             return at(file, file.length());
         } catch (IOException e) {
             return START;

@@ -49,7 +49,8 @@ final class UnitOutput implements Closeable {
         if (redirected.isPresent()) {
             redirected.get().close();
         }
-        redirected = JvmFiles.redirectedOutput(jvm, path).map(file -> new LogFollower(file, LogPosition.END));
+        redirected = JvmFiles.redirectedOutput(jvm, path)
+                .flatMap(file -> LogFollower.ofDescriptor(jvm, file, LogPosition.END));
         redirectedTail = "";
     }
 

@@ -227,7 +227,11 @@ final class WatchedJvm implements Closeable {
     private List<ErrorTrace> tracesInOwnLogs() {
         List<ErrorTrace> traces = new ArrayList<>();
         for (Path file : JvmFiles.openLogs(process(), context.clock().instant().minus(RECENT_LOG))) {
-            try (LogFollower log = new LogFollower(file, LogPosition.START)) {
+            Optional<LogFollower> opened = LogFollower.ofDescriptor(process(), file, LogPosition.START);
+            if (opened.isEmpty()) {
+                continue;
+            }
+            try (LogFollower log = opened.get()) {
                 log.read(false).stream().filter(ErrorTrace::isNearEnd).forEach(traces::add);
             } catch (IOException e) {
                 // Only closing has failed.
