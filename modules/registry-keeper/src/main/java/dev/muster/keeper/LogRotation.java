@@ -101,11 +101,15 @@ final class LogRotation implements AutoCloseable {
     }
 
     /** If the disk is full, the oldest lines are lost, and the units continue. */
-    private static void copy(FileChannel from, long start, long end, FileChannel to) {
+    static void copy(FileChannel from, long start, long end, FileChannel to) {
         try {
             long position = start;
             while (position < end) {
-                position += from.transferTo(position, end - position, to);
+                long copied = from.transferTo(position, end - position, to);
+                if (copied == 0) {
+                    throw new IOException("the log was truncated during its rotation");
+                }
+                position += copied;
             }
         } catch (IOException e) {
             LOG.warn("the oldest lines of a log were lost: {}", e.toString());
