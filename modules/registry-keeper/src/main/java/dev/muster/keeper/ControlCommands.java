@@ -180,7 +180,7 @@ final class ControlCommands {
         Manifest manifest = onLoop(() -> unit(request).manifest());
         boolean hasChanged = Manifests.hasChanged(manifests, manifest);
         try {
-            var unused = EnvironmentFile.read(manifest.launch().environmentFiles());
+            var unused = EnvironmentFile.read(manifest.launch());
         } catch (IOException e) {
             throw new IllegalArgumentException(
                     manifest.unit() + " is untouched, because it could not start: " + e.getMessage(), e);
@@ -245,8 +245,7 @@ final class ControlCommands {
             try {
                 secrets.addAll(SecretVariables.valuesOf(EnvironmentFile.read(unit.map(Unit::manifest)
                                 .orElseGet(() -> units.lastManifest(name))
-                                .launch()
-                                .environmentFiles())));
+                                .launch())));
             } catch (IOException e) {
                 answer.addProperty(
                         "remark", "the log may show values of a file that cannot be read: " + e.getMessage());

@@ -125,7 +125,7 @@ final class RolloutCommands {
                 targets.add(new Target(
                         manifest,
                         EnvironmentFile.digest(
-                                EnvironmentFile.read(manifest.launch().environmentFiles())),
+                                EnvironmentFile.read(manifest.launch())),
                         isAlwaysReplaced));
             } catch (IOException e) {
                 problems.add(e.getMessage() + place);

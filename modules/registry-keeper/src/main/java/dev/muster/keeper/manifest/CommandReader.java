@@ -77,10 +77,10 @@ final class CommandReader {
                 .forEach(variable -> top.addProblem(
                         "before", variable + " (expected: no variable, because no process has ports yet;"
                                 + " write $${NAME} for a literal ${NAME})"));
-        return new Manifest.Launch(user, environmentFiles(top), before);
+        return new Manifest.Launch(user, environmentFiles(top, user), before);
     }
 
-    private List<Path> environmentFiles(Section top) {
+    private List<Path> environmentFiles(Section top, Optional<String> user) {
         List<Path> paths = new ArrayList<>();
         for (String name : top.isText(ENVIRONMENT_FILE)
                 ? List.of(top.required(ENVIRONMENT_FILE, Function.identity()))
@@ -92,7 +92,7 @@ final class CommandReader {
             }
         }
         paths.forEach(
-                path -> files.variablesProblem(path).ifPresent(problem -> top.addProblem(ENVIRONMENT_FILE, problem)));
+                path -> files.variablesProblem(path, user).ifPresent(problem -> top.addProblem(ENVIRONMENT_FILE, problem)));
         return List.copyOf(paths);
     }
 

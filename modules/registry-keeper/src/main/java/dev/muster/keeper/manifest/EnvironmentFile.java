@@ -2,6 +2,8 @@
 package dev.muster.keeper.manifest;
 
 import dev.muster.config.TextFile;
+import dev.muster.keeper.rights.ForeignFiles;
+import dev.muster.keeper.rights.UserIds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -23,7 +25,7 @@ import java.util.regex.Pattern;
  * quotes the file. Not thread-safe.
  */
 public final class EnvironmentFile {
-    private static final long MAX_BYTES = 256 << 10;
+    private static final int MAX_BYTES = 256 << 10;
 
     /** Linux starts no program with a longer one. */
     private static final int MAX_VARIABLE_BYTES = (128 << 10) - 1;
@@ -57,22 +59,26 @@ public final class EnvironmentFile {
      *
      * @throws IOException with a message for the operator
      */
-    public static Map<String, String> read(List<Path> files) throws IOException {
+    public static Map<String, String> read(Manifest.Launch launch) throws IOException {
         Map<String, String> variables = new TreeMap<>();
-        for (Path file : files) {
-            variables.putAll(load(file).variables);
+        for (Path file : launch.environmentFiles()) {
+            variables.putAll(load(file, launch.user()).variables);
         }
         return variables;
     }
 
     /** The names of the variables in whose values a shell would expand another variable. */
-    static List<String> namesWithReferences(Path file) throws IOException {
-        return List.copyOf(load(file).withReferences);
+    static List<String> namesWithReferences(Path file, Optional<String> user) throws IOException {
+        return List.copyOf(load(file, user).withReferences);
     }
 
-    private static EnvironmentFile load(Path file) throws IOException {
-        // A variable such as LD_PRELOAD decides what the keeper executes.
-        Optional<String> distrust = FilePermissionCheck.problem(file);
+    /**
+     * A variable such as LD_PRELOAD decides what is executed. With another user than root it has only the rights of that user, so the
+     * file may be in a directory of the application.
+     */
+    private static EnvironmentFile load(Path file, Optional<String> user) throws IOException {
+        boolean isConfined = UserIds.keeperIsRoot() && user.filter(name -> !name.equals("root") && !name.equals("0")).isPresent() && Files.exists(file);
+        Optional<String> distrust = isConfined ? FilePermissionCheck.ofFileAlone(file, UserIds.ROOT) : FilePermissionCheck.problem(file);
         if (distrust.isPresent()) {
             throw new IOException(distrust.get());
         }
@@ -80,7 +86,7 @@ public final class EnvironmentFile {
             throw new IOException(file + " (expected: a regular file of up to " + MAX_BYTES + " bytes)");
         }
         try {
-            return of(TextFile.read(file));
+            return of(isConfined ? TextFile.decode(ForeignFiles.readForUnit(file, MAX_BYTES)) : TextFile.read(file));
         } catch (IOException e) {
             throw new IOException(file + ": " + e.getMessage(), e);
         }

@@ -33,6 +33,12 @@ public final class FilePermissionCheck {
     }
 
     static Optional<String> problem(Path path, int user) throws IOException {
+        Optional<String> own = ofFileAlone(path, user);
+        return own.isPresent() ? own : ofWholePath(path, user);
+    }
+
+    /** Checks the owner and the mode, and no parent directory. */
+    static Optional<String> ofFileAlone(Path path, int user) throws IOException {
         int owner = (Integer) Files.getAttribute(path, "unix:uid", LinkOption.NOFOLLOW_LINKS);
         if (owner != user && owner != UserIds.ROOT) {
             return Optional.of(path + ": belongs to user " + Files.getOwner(path, LinkOption.NOFOLLOW_LINKS)
@@ -43,7 +49,11 @@ public final class FilePermissionCheck {
             return Optional.of(path + ": " + PosixFilePermissions.toString(granted)
                     + " (expected: writable by its owner only; chmod go-w)");
         }
-        return user == UserIds.ROOT
+        return Optional.empty();
+    }
+
+    private static Optional<String> ofWholePath(Path path, int user) throws IOException {
+return user == UserIds.ROOT
                 ? ResolvedPath.withContent(path)
                         .controlByOthers()
                         .map(reason -> path + ": " + reason

@@ -28,9 +28,9 @@ interface HostFiles {
         }
 
         @Override
-        public Optional<String> variablesProblem(Path file) {
+        public Optional<String> variablesProblem(Path file, Optional<String> user) {
             try {
-                var unused = EnvironmentFile.read(List.of(file));
+                var unused = EnvironmentFile.read(new Manifest.Launch(user, List.of(file), List.of()));
                 return Optional.empty();
             } catch (IOException e) {
                 return Optional.of(String.valueOf(e.getMessage()));
@@ -66,7 +66,7 @@ interface HostFiles {
         }
 
         @Override
-        public Optional<String> variablesProblem(Path file) {
+        public Optional<String> variablesProblem(Path file, Optional<String> user) {
             return Optional.empty();
         }
 
@@ -84,7 +84,7 @@ interface HostFiles {
     Optional<String> distrust(Path file);
 
     /** What is wrong with a file of variables; empty if nothing. */
-    Optional<String> variablesProblem(Path file);
+    Optional<String> variablesProblem(Path file, Optional<String> user);
 
     boolean isUser(String name);
 }

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /** Warns of valid manifests that are likely to cause trouble. Stateless. */
 public final class ManifestAdvice {
@@ -30,7 +31,7 @@ public final class ManifestAdvice {
                         + ", for instance timeout: 5s, failures: 3)"));
         for (Path file : manifest.launch().environmentFiles()) {
             SecretFile.warning(file).ifPresent(warnings::add);
-            warnings.addAll(unexpandedReferences(file));
+            warnings.addAll(unexpandedReferences(file, manifest.launch().user()));
         }
         return warnings.stream()
                 .map(warning -> manifest.name() + ": " + warning)
@@ -38,9 +39,9 @@ public final class ManifestAdvice {
     }
 
     /** Does not quote a reference, which could be a part of a password. */
-    private static List<String> unexpandedReferences(Path file) {
+    private static List<String> unexpandedReferences(Path file, Optional<String> user) {
         try {
-            return EnvironmentFile.namesWithReferences(file).stream()
+            return EnvironmentFile.namesWithReferences(file, user).stream()
                     .map(name -> file + ": " + name + " refers to a variable, which is not expanded"
                             + " (expected: the complete value, or single quotes around a value with a literal $)")
                     .toList();

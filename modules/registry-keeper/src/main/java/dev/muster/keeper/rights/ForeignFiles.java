@@ -47,7 +47,23 @@ public final class ForeignFiles {
 
     /** The beginning of a file; see {@link #open}. */
     public byte[] read(Path file, int maxBytes) throws IOException {
-        try (FileChannel channel = open(file)) {
+        return readAndClose(open(file), maxBytes);
+    }
+
+    /** Reads the beginning of a file whose content reaches a unit. A link of a user may lead only into a directory of that user. */
+    public static byte[] readForUnit(Path file, int maxBytes) throws IOException {
+        ResolvedPath target = ResolvedPath.of(file);
+        try (PinnedDirectory directory = PinnedDirectory.open(HOST.root, target.directory())) {
+            if (!target.hasOnlyLinksOf(directory.entry().owner())) {
+                throw new IOException("a link that another user can change leads to " + target.real()
+                        + " (expected: a directory of that user); name the real path");
+            }
+            return readAndClose(directory.read(target.name()), maxBytes);
+        }
+    }
+
+    private static byte[] readAndClose(FileChannel channel, int maxBytes) throws IOException {
+        try (channel) {
             ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(maxBytes, channel.size()));
             while (bytes.hasRemaining() && channel.read(bytes, bytes.position()) > 0) {
                 // One read may return only a part of the file.

@@ -25,7 +25,7 @@ record ProgramEnvironment(Map<String, String> variables, Optional<Account> accou
     static final String LISTED_AS_VARIABLE = "MUSTER_LISTED_AS";
 
     static ProgramEnvironment read(Manifest manifest) throws IOException {
-        return of(manifest, EnvironmentFile.read(manifest.launch().environmentFiles()));
+        return of(manifest, EnvironmentFile.read(manifest.launch()));
     }
 
     /**
@@ -44,7 +44,7 @@ record ProgramEnvironment(Map<String, String> variables, Optional<Account> accou
     private static ProgramEnvironment withActual(Manifest manifest, Map<String, String> actual) throws IOException {
         Map<String, String> variables = new HashMap<>();
         try {
-            variables.putAll(EnvironmentFile.read(manifest.launch().environmentFiles()));
+            variables.putAll(EnvironmentFile.read(manifest.launch()));
         } catch (IOException gone) {
             variables.putAll(actual);
             variables.remove(Launcher.MARK_VARIABLE);

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,6 +59,6 @@ final class EnvironmentFileTest {
     void fileThatOthersCanWriteIsRefused(@TempDir Path folder) throws IOException {
         Path file = Files.setPosixFilePermissions(
                 Files.writeString(folder.resolve("a"), "A=b"), PosixFilePermissions.fromString("rw-rw-rw-"));
-        assertThatThrownBy(() -> EnvironmentFile.read(List.of(file))).hasMessageContaining("chmod go-w");
+        assertThatThrownBy(() -> EnvironmentFile.read(new Manifest.Launch(Optional.empty(), List.of(file), List.of()))).hasMessageContaining("chmod go-w");
     }
 }

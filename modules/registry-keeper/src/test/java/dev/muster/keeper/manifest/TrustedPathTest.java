@@ -8,6 +8,7 @@ import dev.muster.keeper.rights.TwoUsers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,7 +31,7 @@ final class TrustedPathTest {
                     Files.createSymbolicLink(folder.resolve("detour"), users.link("back", users.secret)),
                     Files.createFile(Files.createDirectory(users.home.resolve("etc")).resolve("file")),
                     Files.createFile(shared.resolve("file")))) {
-                assertThatThrownBy(() -> EnvironmentFile.read(List.of(file)))
+                assertThatThrownBy(() -> EnvironmentFile.read(new Manifest.Launch(Optional.empty(), List.of(file), List.of())))
                         .hasMessageContainingAll(file.toString(), "only root can change");
             }
         }
@@ -42,10 +43,26 @@ final class TrustedPathTest {
             Path sticky = TwoUsers.chmod(Files.createDirectory(folder.resolve("sticky")), 01777);
             Path link = Files.createSymbolicLink(sticky.resolve("link"), Path.of("../private"));
             Path file = link.resolve(users.secret.getFileName());
-            assertThat(EnvironmentFile.read(List.of(file))).containsEntry("A", "secret");
+            assertThat(EnvironmentFile.read(new Manifest.Launch(Optional.empty(), List.of(file), List.of()))).containsEntry("A", "secret");
             TwoUsers.give(link);
             assertThat(FilePermissionCheck.problem(file)).isPresent();
         }
+    }
+
+    @Test
+    void unitWithAUserMayHaveItsVariablesInItsOwnDirectory() throws Exception {
+        try (TwoUsers users = new TwoUsers(folder)) {
+            Path own = Files.writeString(users.home.resolve(".env"), "A=own");
+            Path redirected = users.link("current", users.secret.getParent()).resolve(users.secret.getFileName());
+
+            assertThat(EnvironmentFile.read(launch("nobody", own))).containsEntry("A", "own");
+            assertThatThrownBy(() -> EnvironmentFile.read(launch("root", own))).hasMessageContaining("only root can change");
+            assertThatThrownBy(() -> EnvironmentFile.read(launch("nobody", redirected))).hasMessageContaining("name the real path");
+        }
+    }
+
+    private static Manifest.Launch launch(String user, Path file) {
+        return new Manifest.Launch(Optional.of(user), List.of(file), List.of());
     }
 
     @Test

@@ -116,7 +116,7 @@ final class VirtualHost implements AutoCloseable {
         List<Target> targets = new ArrayList<>();
         for (Manifest file : defined.units()) {
             if (file.name().equals(manifest)) {
-                targets.add(new Target(file, EnvironmentFile.digest(EnvironmentFile.read(file.launch().environmentFiles())), false));
+                targets.add(new Target(file, EnvironmentFile.digest(EnvironmentFile.read(file.launch())), false));
             }
         }
         if (!targets.isEmpty()) {
