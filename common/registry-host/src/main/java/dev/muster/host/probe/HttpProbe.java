@@ -10,6 +10,9 @@ import io.grpc.netty.shaded.io.netty.channel.SimpleChannelInboundHandler;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslCloseCompletionEvent;
 import java.net.ProtocolException;
 import java.net.SocketException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -47,8 +50,16 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        String head = "GET " + request.resource() + " HTTP/1.1\r\nHost: " + request.authority() + "\r\nUser-Agent: "
-                + request.userAgent() + "\r\nAccept: */*\r\nConnection: close\r\n\r\n";
+        Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        headers.putAll(Map.of(
+                "Host", request.authority(), "User-Agent", request.userAgent(), "Accept", "*/*"));
+        headers.putAll(request.headers());
+        StringBuilder head = new StringBuilder("GET " + request.resource() + " HTTP/1.1\r\n");
+        for (String name : List.of("Host", "User-Agent")) {
+            head.append(name + ": " + headers.remove(name) + "\r\n");
+        }
+        headers.forEach((name, value) -> head.append(name + ": " + value + "\r\n"));
+        head.append("Connection: close\r\n\r\n");
         var unused = context.writeAndFlush(ByteBufUtil.writeAscii(context.alloc(), head));
     }
 

@@ -186,7 +186,11 @@ public record Manifest(
         record Tcp(String host, String port) implements Target {}
 
         /** Succeeds if a GET request returns status 2xx or 3xx. */
-        record Http(String url) implements Target {}
+        record Http(String url, ProbeHeaders headers) implements Target {
+            public Http(String url) {
+                this(url, ProbeHeaders.NONE);
+            }
+        }
 
         /** Succeeds if the standard health service reports SERVING. An empty service name means the whole server. */
         record Grpc(String host, String port, String service) implements Target {}

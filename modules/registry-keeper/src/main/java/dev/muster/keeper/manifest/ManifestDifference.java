@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class ManifestDifference {
     private ManifestDifference() {}
 
-    /** One line for each key. Variables appear without their values, which may be passwords. */
+    /** One line for each key. Variables and headers appear without their values, which may be passwords. */
     public static List<String> between(Manifest before, Manifest after) {
         Map<String, Object> from = values(before);
         Map<String, Object> to = values(after);
@@ -30,7 +30,7 @@ public final class ManifestDifference {
         if (to == null) {
             return "removed";
         }
-        if (key.startsWith("environment.")) {
+        if (key.startsWith("environment.") || HeaderRedaction.isHeader(key)) {
             return from == null ? "added" : "changed";
         }
         if (from instanceof List<?> before && to instanceof List<?> after) {

@@ -34,6 +34,9 @@ final class ProbeReader {
                     "every", Duration.ofMillis(500), Values.duration(NameRules.MIN_DURATION, NameRules.DAY));
             Duration timeout = section.get(
                     "timeout", Duration.ofSeconds(1), Values.duration(NameRules.MIN_DURATION, NameRules.DAY));
+            if (section.has("headers") && !section.has("http")) {
+                section.addProblem("headers", "not possible here (expected: only in a probe with http)");
+            }
             section.reportUnknownKeys();
             if (targets.size() != 1) {
                 top.addProblem(key, targets.size() + " targets (expected: one of tcp, http, grpc, exec)");
@@ -80,7 +83,7 @@ final class ProbeReader {
                 section.addProblem(
                         "http", url + " (expected: a URL, for instance http://127.0.0.1:${port.http}/health)");
             }
-            return new Target.Http(url);
+            return new Target.Http(url, ProbeHeaders.read(section, commands));
         });
     }
 

@@ -125,7 +125,9 @@ public final class Prober implements AutoCloseable {
             String authority = url.getHost() + (port == url.getDefaultPort() ? "" : ":" + port);
             String path = (url.getPath().isEmpty() ? "/" : "") + url.getFile();
             ProbeTls tls = url.getProtocol().equals("https") ? tls(url.getHost(), port) : null;
-            return ask(new ProbeRequest(Sender.KEEPER, Protocol.HTTP, authority, path, tls), url.getHost(), port);
+            Map<String, String> headers = http.headers().withPorts(ports);
+            return ask(
+                    new ProbeRequest(Sender.KEEPER, Protocol.HTTP, authority, path, tls, headers), url.getHost(), port);
         }
         if (target instanceof Target.Grpc grpc) {
             int port = Integer.parseInt(Template.fill(grpc.port(), ports));

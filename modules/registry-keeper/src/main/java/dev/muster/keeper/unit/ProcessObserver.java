@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit;
 
+import dev.muster.keeper.manifest.HeaderRedaction;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.memory.LogExcerpt;
 import dev.muster.keeper.memory.LogPosition;
@@ -179,7 +180,7 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
                 order.successor()
                         .flatMap(next -> next.logStart()
                                 .map(start -> new LogExcerpt(context.log(manifest.unit(), next.slot()), start))),
-                manifest.source().text(),
+                HeaderRedaction.textOf(manifest),
                 facts,
                 secrets.values());
         MemoryWatch jvm = watch();

@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import dev.muster.config.check.CheckProblem;
 import dev.muster.host.probe.ProbeOutcome;
 import dev.muster.keeper.manifest.Manifest.Target;
+import dev.muster.keeper.manifest.ProbeHeaders;
 import dev.muster.support.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -92,6 +93,21 @@ final class ProberTest {
                 send(connection, response.replace("~", "\r\n"));
             }
             assertThat(result.join() instanceof ProbeOutcome.Passed).isEqualTo(passes);
+        }
+    }
+
+    @Test
+    void headersAreSentAndReplaceTheDefaults() throws IOException {
+        try (ServerSocket server = listen()) {
+            int port = server.getLocalPort();
+            ProbeHeaders headers = new ProbeHeaders(Map.of("host", "shop.test:${port.http}", "X-Token", "a b"));
+            var unused =
+                    prober.probe(new Target.Http("http://127.0.0.1:" + port, headers), Map.of("http", port), LONG);
+            try (Socket connection = server.accept()) {
+                assertThat(request(connection))
+                        .contains("Host: shop.test:" + port, "X-Token: a b", "Connection: close")
+                        .doesNotContain("Host: 127.0.0.1:" + port, "host: shop.test:" + port);
+            }
         }
     }
 
