@@ -230,6 +230,7 @@ final class Keeper implements AutoCloseable {
                 incident -> Optional.ofNullable(upload).ifPresent(IncidentUploader::wake),
                 guard,
                 new TreeMap<>(),
+                () -> units.instances(),
                 config.namespace(),
                 !config.endpoints().isEmpty());
     }

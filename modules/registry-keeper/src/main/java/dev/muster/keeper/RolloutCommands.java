@@ -24,6 +24,7 @@ import dev.muster.keeper.rollout.Rollout;
 import dev.muster.keeper.rollout.Shutdown;
 import dev.muster.keeper.rollout.Target;
 import dev.muster.keeper.unit.KeeperContext;
+import dev.muster.keeper.unit.ProbeReport;
 import dev.muster.keeper.unit.Unit;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -228,7 +229,21 @@ final class RolloutCommands {
         answer.addProperty("failure", rollout.failure().orElse(""));
         answer.add("log", JSON.toJsonTree(rollout.log()));
         rollout.logHint().ifPresent(hint -> answer.addProperty("logHint", hint));
+        addProbeWarnings(answer);
         return answer;
+    }
+
+    /** A rollout does not wait for the first probe of a unit without a process, so the client may ask again. */
+    private void addProbeWarnings(JsonObject answer) {
+        List<String> warnings = new ArrayList<>();
+        boolean isProbing = false;
+        for (Unit unit : units.all()) {
+            ProbeReport report = unit.probes();
+            report.warnings().forEach(warning -> warnings.add(unit.manifest().name() + ": " + warning));
+            isProbing |= !unit.manifest().hasProcess() && unit.isWanted() && !report.hasResult();
+        }
+        answer.add("warnings", JSON.toJsonTree(warnings.stream().distinct().toList()));
+        answer.addProperty("probing", isProbing);
     }
 
     JsonObject cancel() {

@@ -12,6 +12,7 @@ import java.net.ProtocolException;
 import java.net.SocketException;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -96,7 +97,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
             body.header(text);
             isInBody = text.isEmpty();
         } else if (text.isEmpty() && isSuccess()) {
-            answer(context, ProbeOutcome.PASSED);
+            answer(context, passed());
         } else if (text.isEmpty()) {
             status = 0;
         }
@@ -104,6 +105,10 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
 
     private boolean isSuccess() {
         return status / 100 == 2 || (status / 100 == 3 && request.sender() == Sender.KEEPER);
+    }
+
+    private ProbeOutcome passed() {
+        return status / 100 == 3 ? new ProbeOutcome.Passed(OptionalInt.of(status)) : ProbeOutcome.PASSED;
     }
 
     private void answer(ChannelHandlerContext context, ProbeOutcome outcome) {
@@ -146,7 +151,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
             statusLine(context, line.take());
         }
         if (isSuccess() && (isKeeper || (isInBody && body.endsWithConnection()))) {
-            connection.end(ProbeOutcome.PASSED);
+            connection.end(passed());
         } else if (isSuccess()) {
             connection.fail(
                     CheckProblem.BAD_ANSWER,

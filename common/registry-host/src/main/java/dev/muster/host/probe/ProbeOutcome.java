@@ -4,13 +4,14 @@ package dev.muster.host.probe;
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import dev.muster.config.check.CheckProblem;
+import java.util.OptionalInt;
 
 /** How a probe has ended. Immutable. */
 public sealed interface ProbeOutcome {
-    ProbeOutcome PASSED = new Passed();
+    ProbeOutcome PASSED = new Passed(OptionalInt.empty());
 
-    /** The target is healthy. */
-    record Passed() implements ProbeOutcome {}
+    /** The target is healthy. {@code redirect} is the status 3xx of its answer, which only a keeper accepts. */
+    record Passed(OptionalInt redirect) implements ProbeOutcome {}
 
     /** The check has not passed. {@code detail} is for the log: one short line of ASCII, which may have words of the target, or nothing. */
     record Failed(CheckProblem problem, String detail) implements ProbeOutcome {

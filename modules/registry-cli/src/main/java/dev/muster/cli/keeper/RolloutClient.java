@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 /** Asks the keeper for a rollout or a shutdown, and shows its progress. The keeper goes on if the command ends. Not thread-safe. */
 final class RolloutClient {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Duration FIRST_PROBE_WAIT = Duration.ofSeconds(2);
     private static final Duration SHUTDOWN_MARGIN = Duration.ofSeconds(15);
     private static final String STALLED = "the registry or a proxy does not confirm a switch, so no process is "
             + "stopped. The keeper goes on when it gets an answer, or after 'muster " + "keeper apply --force'";
@@ -94,6 +95,7 @@ final class RolloutClient {
             shown += lines.size();
             switch (UnitView.text(progress, "state")) {
                 case "done" -> {
+                    warnings(id, progress).forEach(context.output()::printMessage);
                     return;
                 }
                 case "failed" -> throw failure(progress);
@@ -103,6 +105,21 @@ final class RolloutClient {
                             + " and 'muster keeper cancel'");
             }
         }
+    }
+
+    /** Waits briefly for the first probes of units without a process. Nothing here makes the command fail. */
+    private List<String> warnings(String id, JsonObject done) {
+        Deadline deadline = context.deadline(FIRST_PROBE_WAIT);
+        JsonObject latest = done;
+        try {
+            while (UnitView.text(latest, "probing").equals("true") && !deadline.isExpired()) {
+                pause("interrupted");
+                latest = progress(id, 0);
+            }
+        } catch (CliException e) {
+            context.output().printMessage("the results of the first probes are not known; see 'muster keeper ps'");
+        }
+        return UnitView.texts(latest, "warnings");
     }
 
     private JsonObject progress(String id, int from) {

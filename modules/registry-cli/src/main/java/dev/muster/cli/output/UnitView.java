@@ -44,6 +44,7 @@ public final class UnitView {
         JsonObject second = unit.getAsJsonObject("second");
         return Stream.of(
                         text(unit, "probe"),
+                        text(unit, "probeWarning"),
                         text(unit, "memoryIncident").isEmpty()
                                 ? ""
                                 : "it had a memory error and got no larger size; see 'muster keeper incident "

@@ -39,6 +39,7 @@ final class Route {
     private final RouteTemplate template;
     private final RouteFile file;
     private final Optional<ServiceView> view;
+    private final BusyInstances busy = new BusyInstances();
 
     private Optional<String> acceptedText;
     private Instant confirmedAt;
@@ -119,11 +120,11 @@ final class Route {
     }
 
     /** The upstreams to check now; empty if the proxy's file contains them or the check has just rejected them. */
-    Optional<List<Upstream>> pendingUpstreams(Instant now) {
+    Optional<List<Upstream>> pendingUpstreams(Map<InstanceKey, Readiness> own, Instant now) {
         Optional<ServiceSnapshot> list = view.flatMap(ServiceView::current);
         list.ifPresent(snapshot -> readRevision = snapshot.position().revision());
-        Optional<List<Upstream>> registered = list.map(ServiceSnapshot::serving)
-                .map(serving -> RouteTemplate.upstreams(definition.endpoint(), serving));
+        list.ifPresent(snapshot -> busy.update(snapshot, own, hasUpstreams()));
+        Optional<List<Upstream>> registered = list.map(this::upstreams);
         if (registered.isEmpty()) {
             return Optional.empty();
         }
@@ -140,6 +141,16 @@ final class Route {
             return Optional.empty();
         }
         return retry || !lastRejected.equals(Optional.of(candidates)) ? Optional.of(candidates) : Optional.empty();
+    }
+
+    private List<Upstream> upstreams(ServiceSnapshot list) {
+        List<Upstream> serving = RouteTemplate.upstreams(definition.endpoint(), list.serving());
+        boolean wouldBeEmpty = leftOut.keySet().containsAll(serving);
+        return wouldBeEmpty ? RouteTemplate.upstreams(definition.endpoint(), busy.withServing(list)) : serving;
+    }
+
+    private boolean hasUpstreams() {
+        return acceptedText.isPresent() && !acceptedText.get().equals(text(List.of()));
     }
 
     /** The list of the last {@link #pendingUpstreams} needs no further work. */

@@ -66,6 +66,9 @@ public final class Routes implements AutoCloseable {
         /** Whether the list lacks a ready unit whose registration by this keeper is on its way. */
         boolean lacksOwnInstance(ServiceSnapshot list);
 
+        /** The instances that this keeper registers. */
+        Map<InstanceKey, Readiness> ownInstances();
+
         /** The check rejected routes or some of their upstreams. */
         void routesRejected(String reason);
     }
@@ -132,9 +135,10 @@ public final class Routes implements AutoCloseable {
         }
         wasRunning = running;
         Map<Route, List<Upstream>> changes = new LinkedHashMap<>();
+        Map<InstanceKey, Readiness> own = proxy.ownInstances();
         for (Route route : all) {
             if (!route.awaitsOwnInstances(proxy, clock.instant())) {
-                route.pendingUpstreams(clock.instant())
+                route.pendingUpstreams(own, clock.instant())
                         .ifPresentOrElse(
                                 upstreams -> changes.put(route, upstreams), () -> route.handled(clock.instant()));
             }

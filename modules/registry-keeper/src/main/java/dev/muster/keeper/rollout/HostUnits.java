@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.rollout;
 
+import dev.muster.client.InstanceKey;
+import dev.muster.keeper.edge.Readiness;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Manifests;
 import dev.muster.keeper.manifest.RunningManifest;
 import dev.muster.keeper.unit.KeeperContext;
 import dev.muster.keeper.unit.ManifestOrigin;
+import dev.muster.keeper.unit.ProbeReport;
 import dev.muster.keeper.unit.Unit;
 import dev.muster.keeper.unit.UnitFile;
 import dev.muster.keeper.unit.UnitInstances;
@@ -64,6 +67,16 @@ public final class HostUnits implements AutoCloseable {
 
     public Optional<Unit> find(String name) {
         return Optional.ofNullable(units.get(name));
+    }
+
+    /** The instances that the units register. */
+    public Map<InstanceKey, Readiness> instances() {
+        Map<InstanceKey, Readiness> instances = new LinkedHashMap<>();
+        for (Unit unit : units.values()) {
+            ProbeReport report = unit.probes();
+            report.instance().ifPresent(key -> instances.put(key, report.readiness()));
+        }
+        return instances;
     }
 
     /** The copies of a manifest, or its only unit. */

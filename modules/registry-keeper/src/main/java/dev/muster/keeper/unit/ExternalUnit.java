@@ -36,6 +36,7 @@ final class ExternalUnit implements Unit {
     private final Manifest.Probe probe;
     private final PeriodicProbe periodic;
     private final ExternalState state;
+    private final ProbeFindings findings;
 
     private String claim;
     private boolean isSuspended;
@@ -55,6 +56,7 @@ final class ExternalUnit implements Unit {
                 manifest.start(),
                 manifest.drain(),
                 context.clock().instant());
+        this.findings = new ProbeFindings(state.storedPhase());
         this.claim = file.content().slot() == SLOT ? file.content().claim() : "";
         periodic.reset(true);
     }
@@ -119,6 +121,11 @@ final class ExternalUnit implements Unit {
     }
 
     @Override
+    public ProbeReport probes() {
+        return findings.report(instances.ownedKey(), state.storedPhase());
+    }
+
+    @Override
     public JsonObject status() {
         // A note means that somebody has to act: the doctor warns of it.
         String note = state.phase() == Phase.UNREADY
@@ -134,6 +141,7 @@ final class ExternalUnit implements Unit {
                 List.of(),
                 now());
         status.addProperty("end", "");
+        status.addProperty("probeWarning", String.join("; ", probes().warnings()));
         status.addProperty("external", true);
         return status;
     }
@@ -172,6 +180,7 @@ final class ExternalUnit implements Unit {
             periodic.reset(false);
         }
         state.probed(result, now());
+        findings.readinessProbed(result, state.storedPhase());
         publish();
     }
 

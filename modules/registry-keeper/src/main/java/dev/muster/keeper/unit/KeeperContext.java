@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit;
 
+import dev.muster.client.InstanceKey;
 import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.ServiceView;
 import dev.muster.keeper.disk.LogGuard;
+import dev.muster.keeper.edge.Readiness;
 import dev.muster.keeper.edge.Routes;
 import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.incident.IncidentArchive;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +48,7 @@ import org.slf4j.LoggerFactory;
  * @param onIncident is called after each new incident in the journal
  * @param logs guards the logs of running processes
  * @param proxies the routes of each unit
+ * @param ownInstances the instances of all units, for the routes
  * @param namespace the namespace of units whose manifest does not set one
  * @param hasRegistry whether the keeper has endpoints; without them it lists nothing
  */
@@ -64,6 +68,7 @@ public record KeeperContext(
         Consumer<Incident> onIncident,
         LogGuard logs,
         Map<String, Routes> proxies,
+        Supplier<Map<InstanceKey, Readiness>> ownInstances,
         String namespace,
         boolean hasRegistry) {
     private static final Logger LOG = LoggerFactory.getLogger(KeeperContext.class);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit;
 
+import dev.muster.config.check.CheckProblem;
 import dev.muster.config.check.FailureThreshold;
 import dev.muster.config.check.ProbeHistory;
 import dev.muster.host.probe.ProbeOutcome;
@@ -73,7 +74,7 @@ final class PeriodicProbe {
                         outcome -> {
                             if (requestRound == round) {
                                 pending = false;
-                                boolean success = outcome.equals(ProbeOutcome.PASSED);
+                                boolean success = outcome instanceof ProbeOutcome.Passed;
                                 starting &= !success;
                                 history = history.with(!success);
                                 onResult.accept(new Result(outcome, threshold.isReachedBy(history)));
@@ -102,7 +103,11 @@ final class PeriodicProbe {
      */
     record Result(ProbeOutcome outcome, boolean thresholdReached) {
         boolean success() {
-            return outcome.equals(ProbeOutcome.PASSED);
+            return outcome instanceof ProbeOutcome.Passed;
+        }
+
+        boolean isTimeout() {
+            return outcome instanceof ProbeOutcome.Failed failed && failed.problem().equals(CheckProblem.TIMEOUT);
         }
 
         /** Why this run has failed, without words of the target; empty if it has passed. {@code key} is that of the manifest. */

@@ -33,6 +33,7 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
     private final Runnable afterProbe;
     private final ProcessDriver driver;
     private final UnitSecrets secrets;
+    private final ProbeFindings findings;
     private Manifest observed;
     private UnitProbes probes;
     private @Nullable CompletableFuture<Boolean> connections;
@@ -52,12 +53,17 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
         this.afterProbe = afterProbe;
         this.driver = new ProcessDriver(process, secrets, context);
         this.secrets = secrets;
+        this.findings = new ProbeFindings(process.phase());
         this.observed = process.manifest();
         this.probes = new UnitProbes(observed, driver::setUpProbe, context);
     }
 
     ProcessDriver driver() {
         return driver;
+    }
+
+    ProbeFindings findings() {
+        return findings;
     }
 
     /** Reports whether a process of the previous keeper still runs. */
@@ -118,6 +124,8 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
     private void applyNewPolicies() {
         Manifest manifest = process.manifest();
         if (!manifest.ready().equals(observed.ready()) || !manifest.alive().equals(observed.alive())) {
+            probes.discard();
+            findings.forgetWarnings();
             probes = new UnitProbes(manifest, driver::setUpProbe, context);
         }
         if (manifest.replacesEarly() != observed.replacesEarly()) {
@@ -152,6 +160,16 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
         if (process.isActive()) {
             process.probeFailed(secrets.hideIn(problem));
         }
+    }
+
+    @Override
+    public void readinessProbed(PeriodicProbe.Result result) {
+        findings.readinessProbed(result, process.phase());
+    }
+
+    @Override
+    public void livenessProbed(PeriodicProbe.Result result) {
+        findings.livenessProbed(result);
     }
 
     @Override

@@ -62,6 +62,9 @@ public sealed interface Unit extends AutoCloseable permits UnitKeeper, ExternalU
     /** The values that no output may show. */
     List<String> secrets();
 
+    /** What the probes of the serving program show. */
+    ProbeReport probes();
+
     /** The status for the control socket. */
     JsonObject status();
 

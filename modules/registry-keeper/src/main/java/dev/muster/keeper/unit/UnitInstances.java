@@ -55,6 +55,11 @@ public final class UnitInstances {
         return manifest.listing().map(this::key);
     }
 
+    /** The {@link #listedKey}, unless the registry refuses it or another host has it. */
+    Optional<InstanceKey> ownedKey() {
+        return listedKey().filter(key -> problem().isEmpty());
+    }
+
     /** Sets the desired registration. */
     void register(ProcessRecord process, InstanceStatus status) {
         registry.setDesired(manifest.unit(), desired(process, status));

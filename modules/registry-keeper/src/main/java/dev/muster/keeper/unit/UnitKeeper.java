@@ -171,6 +171,12 @@ final class UnitKeeper implements Unit {
     }
 
     @Override
+    public ProbeReport probes() {
+        UnitProcess serving = machine.serving();
+        return observer(serving).findings().report(instances(serving).ownedKey(), serving.phase());
+    }
+
+    @Override
     public JsonObject status() {
         UnitProcess serving = machine.serving();
         JsonObject status = UnitStatus.of(
@@ -191,6 +197,7 @@ final class UnitKeeper implements Unit {
             // The command stop waits for the phase "down".
             status.addProperty("phase", "stopping");
         }
+        status.addProperty("probeWarning", String.join("; ", probes().warnings()));
         status.addProperty("deployment", deployer.isDeploying() ? deployer.progress() : "");
         status.addProperty(
                 "announcing",

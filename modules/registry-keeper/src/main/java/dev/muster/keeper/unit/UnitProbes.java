@@ -45,6 +45,12 @@ final class UnitProbes {
         /** One run of the probe that decides about readiness has failed. */
         void failed(String problem);
 
+        /** One run of the probe {@code ready} has ended. Follows the other calls for that run. */
+        void readinessProbed(PeriodicProbe.Result result);
+
+        /** One run of the probe {@code alive} has ended. */
+        void livenessProbed(PeriodicProbe.Result result);
+
         /** The process has failed its liveness probes; {@code problem} is that of the last run. */
         void hung(String reason, Optional<String> problem);
 
@@ -64,6 +70,11 @@ final class UnitProbes {
         started.reset(true);
     }
 
+    /** Ignores the results of the readiness and liveness probes that still run. */
+    void discard() {
+        List.of(started, ready, alive).forEach(probe -> probe.reset(false));
+    }
+
     /** Runs the probes that apply to this phase and are due. */
     void probe(Phase phase, ProcessId process, Map<String, Integer> ports, Instant now, Listener listener) {
         switch (phase) {
@@ -74,6 +85,11 @@ final class UnitProbes {
                     }
                     result.problem(manifest.ready().isPresent() ? "ready" : "alive")
                             .ifPresent(listener::failed);
+                    if (manifest.ready().isPresent()) {
+                        listener.readinessProbed(result);
+                    } else {
+                        listener.livenessProbed(result);
+                    }
                 });
             case READY, UNREADY -> {
                 if (manifest.ready().isPresent()) {
@@ -83,6 +99,7 @@ final class UnitProbes {
                             result -> reportReadiness(result, listener));
                 }
                 alive.probeIfDue(now, () -> isAlive(process, ports, listener), result -> {
+                    listener.livenessProbed(result);
                     if (result.thresholdReached()) {
                         reportHang(process, result, listener);
                     }
@@ -98,6 +115,7 @@ final class UnitProbes {
         if (result.success() || result.thresholdReached()) {
             listener.ready(!result.thresholdReached());
         }
+        listener.readinessProbed(result);
     }
 
     private CompletableFuture<ProbeOutcome> isAlive(ProcessId process, Map<String, Integer> ports, Listener listener) {

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit;
 
+import dev.muster.client.InstanceKey;
 import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.ServiceView;
 import dev.muster.config.FileProblem;
+import dev.muster.keeper.edge.Readiness;
 import dev.muster.keeper.edge.Routes;
 import dev.muster.keeper.manifest.Manifest;
 import java.io.IOException;
@@ -13,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -146,6 +149,11 @@ final class UnitRoutes implements Routes.Proxy, AutoCloseable {
     @Override
     public boolean lacksOwnInstance(ServiceSnapshot list) {
         return registry.lacksOwnInstance(list);
+    }
+
+    @Override
+    public Map<InstanceKey, Readiness> ownInstances() {
+        return context.ownInstances().get();
     }
 
     @Override

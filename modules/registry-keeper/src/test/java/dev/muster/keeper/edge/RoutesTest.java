@@ -3,6 +3,7 @@ package dev.muster.keeper.edge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.client.InstanceKey;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceSnapshot;
@@ -13,8 +14,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -33,6 +36,7 @@ final class RoutesTest {
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
     private Supplier<Integer> check = () -> 0;
     private final Set<String> resolvable = new HashSet<>();
+    private final Map<InstanceKey, Readiness> own = new HashMap<>();
     private boolean runs = true;
     private boolean hasOwnInstance;
     private Path file;
@@ -314,6 +318,70 @@ final class RoutesTest {
         assertThat(text).isEqualTo("backend orders\n  server 10.0.0.1_1 10.0.0.1:1\n  server 10.0.0.1_2 10.0.0.1:2\n");
     }
 
+    @Test
+    void busyInstancesAreUsedOnlyWhileNoOtherServes() {
+        ServiceInstance first = ownDown("a", 1001, Readiness.BUSY);
+        ServiceInstance ofOtherHost = instance("c", 1003).status(InstanceStatus.DOWN);
+
+        assertThat(routesTo(first, instance("b", 1002))).contains("1002").doesNotContain("1001");
+        assertThat(routesTo(first, ownDown("b", 1002, Readiness.BUSY), ofOtherHost))
+                .contains("1001", "1002")
+                .doesNotContain("1003");
+    }
+
+    @Test
+    void busyInstanceIsUsedIfTheCheckRejectsAllOthers() {
+        check = () -> text().contains("1002") ? 1 : 0;
+        assertThat(routesTo(instance("a", 1001), instance("b", 1002))).doesNotContain("1002");
+
+        assertThat(routesTo(ownDown("a", 1001, Readiness.BUSY), instance("b", 1002)))
+                .contains("1001");
+    }
+
+    @Test
+    void busyInstanceLeavesWhenItIsDrainedOrFails() {
+        ServiceInstance busy = ownDown("a", 1001, Readiness.BUSY);
+
+        assertThat(routesTo(busy.status(InstanceStatus.DRAINING))).doesNotContain("1001");
+        assertThat(routesTo(busy.weight(0))).doesNotContain("1001");
+        assertThat(routesTo(busy)).contains("1001");
+        assertThat(routesTo(ownDown("a", 1001, Readiness.UNAVAILABLE))).doesNotContain("1001");
+    }
+
+    @Test
+    void busyInstanceStaysWithoutAReloadUntilTheListShowsItsRecovery() {
+        String before = routesTo(instance("a", 1001));
+
+        assertThat(routesTo(ownDown("a", 1001, Readiness.BUSY))).isEqualTo(before);
+        ServiceInstance ready = ownDown("a", 1001, Readiness.READY);
+        assertThat(routesTo(ready)).isEqualTo(before);
+        assertThat(routesTo(ready.status(InstanceStatus.UP))).isEqualTo(before);
+        assertThat(calls).containsExactly("check", "reload");
+        assertThat(routesTo(ready)).as("set to DOWN by an operator").doesNotContain("1001");
+    }
+
+    @Test
+    void nextKeeperNeitherEmptiesNorFillsARouteForAnUnknownReason() throws IOException {
+        for (Readiness known : List.of(Readiness.BUSY, Readiness.UNAVAILABLE)) {
+            String before = routesTo(ownDown("a", 1001, known));
+            routes = createRoutes(Optional.of(view));
+
+            assertThat(routesTo(ownDown("a", 1001, Readiness.POSSIBLY_BUSY))).isEqualTo(before);
+        }
+    }
+
+    private ServiceInstance ownDown(String id, int port, Readiness readiness) {
+        ServiceInstance down = instance(id, port).status(InstanceStatus.DOWN);
+        own.put(down.key(), readiness);
+        return down;
+    }
+
+    private String routesTo(ServiceInstance... instances) {
+        view.setInstances(instances);
+        routes.tick();
+        return text();
+    }
+
     private Routes createRoutes(Optional<FakeServiceView> from) throws IOException {
         return new Routes(
                 List.of(new Manifest.Route("orders", "", "orders", "http", file, Optional.empty())),
@@ -347,6 +415,11 @@ final class RoutesTest {
         @Override
         public boolean lacksOwnInstance(ServiceSnapshot list) {
             return hasOwnInstance && list.serving().isEmpty();
+        }
+
+        @Override
+        public Map<InstanceKey, Readiness> ownInstances() {
+            return own;
         }
 
         @Override

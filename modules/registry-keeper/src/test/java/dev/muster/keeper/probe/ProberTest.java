@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -93,6 +94,19 @@ final class ProberTest {
                 send(connection, response.replace("~", "\r\n"));
             }
             assertThat(result.join() instanceof ProbeOutcome.Passed).isEqualTo(passes);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"HTTP/1.1 301 Moved\r\nLocation: /other\r\n\r\n", "HTTP/1.0 301"})
+    void aRedirectPassesWithItsStatus(String response) throws IOException {
+        try (ServerSocket server = listen()) {
+            CompletableFuture<ProbeOutcome> result = prober.probe(target("http", server), Map.of(), LONG);
+            try (Socket connection = server.accept()) {
+                assertThat(request(connection)).isNotEmpty();
+                send(connection, response);
+            }
+            assertThat(result.join()).isEqualTo(new ProbeOutcome.Passed(OptionalInt.of(301)));
         }
     }
 

@@ -64,7 +64,7 @@ final class VirtualKeeper implements KeeperContext.RegistryAccess, AutoCloseable
                 (target, ports, timeout, setup) -> CompletableFuture.completedFuture(ProbeOutcome.PASSED),
                 new PortAllocator(22_000, 22_999), journal,
                 IncidentArchive.open(data.resolve("bundles"), ArchiveBounds.DEFAULT, () -> now),
-                incident -> {}, new LogGuard(data.resolve("log-links"), 1 << 20), new TreeMap<>(), "default", true);
+                incident -> {}, new LogGuard(data.resolve("log-links"), 1 << 20), new TreeMap<>(), Map::of, "default", true);
         units = new HostUnits(context, this, host);
         Startup startup = new Startup(manifests, host, units, context);
         operations = new Operations(units, startup, () -> CompletableFuture.completedFuture(null));
