@@ -74,7 +74,7 @@ final class ProcessDriver {
     }
 
     /** Determines the variables and the user of an adopted process. Until that succeeds, no probe can judge the process. */
-    boolean knowsEnvironment(Instant now) {
+    void lookUpEnvironment(Instant now) {
         if (environment.isEmpty() && now.isAfter(nextLookup)) {
             try {
                 environment = Optional.of(secrets.add(ProgramEnvironment.adopted(process.manifest(), process.id(), processes)));
@@ -83,7 +83,10 @@ final class ProcessDriver {
                 LOG.warn("{} is not probed for now: {}", process.manifest().unit(), e.getMessage());
             }
         }
-        return environment.isPresent();
+        }
+
+ boolean knowsEnvironment() {
+return environment.isPresent();
     }
 
     /** Determines what has to be in the unit's file before the process exists. */
@@ -120,9 +123,10 @@ final class ProcessDriver {
             follow(stored.get());
             return true;
         }
-        if (followPidFile()) {
-            return true;
-        }
+        followPidFile();
+ if (family.isPresent()) {
+ return true;
+ }
         // Only the mark proves that a session with the stored number is still that of the unit.
         Optional<ProcessId> oldest = findMarked().stream()
                 .filter(id -> stored.isEmpty()
@@ -154,26 +158,24 @@ final class ProcessDriver {
     }
 
     /**
-     * Follows a daemon that has appeared, or has taken over from an ended one, as in a binary upgrade of nginx. Returns
-     * whether there is one.
+     * Follows a daemon that has appeared, or has taken over from an ended one, as in a binary upgrade of nginx. 
      */
-    boolean followPidFile() {
+ void followPidFile() {
         reapChild();
         Optional<ProcessId> known = process.id();
         if (pidFile.isEmpty()
                 || child != null
                 || exit != null
                 || known.filter(processes::isAlive).isPresent()) {
-            return false;
-        }
-        Optional<ProcessId> daemon = pidFile.get()
+ return;
+ }
+ Optional<ProcessId> daemon = pidFile.get()
                 .read(process.launch())
                 .filter(id -> known.isEmpty() || known.get().pid() != id.pid());
         daemon.ifPresent(this::follow);
         if (daemon.isPresent() && process.phase() == Phase.STOPPING) {
             terminate();
         }
-        return daemon.isPresent();
     }
 
     private void follow(ProcessId id) {
@@ -191,17 +193,20 @@ final class ProcessDriver {
         reapStopCommand();
         boolean isGone =
                 child == null && process.id().map(id -> !processes.isAlive(id)).orElse(!process.isActive());
-        if (exit == null && isGone && !followPidFile()) {
-            exit = Exit.UNKNOWN;
-        }
+        if (exit == null && isGone) {
+ Optional<ProcessId> gone = process.id();
+ followPidFile();
+ exit = process.id().equals(gone) ? Exit.UNKNOWN : null;
+ }
         if (process.phase() == Phase.STOPPING
                 && now.isAfter(process.since().plus(process.manifest().grace().dividedBy(2)))) {
             family.ifPresent(ProcessFamily::terminateBelowShells);
         }
-        if (exit == null
-                || (process.isRetiring()
-                        && family.filter(ProcessFamily::terminateOrphans).isPresent())
-                || stopCommand != null) {
+        boolean othersRemain = false;
+ if (exit != null && process.isRetiring() && family.isPresent()) {
+ othersRemain = family.get().terminateOrphans();
+ }
+ if (exit == null || othersRemain || stopCommand != null) {
             return Optional.empty();
         }
         // What remains of a crash would keep ports and files open.

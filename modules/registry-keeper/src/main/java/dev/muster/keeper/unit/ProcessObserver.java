@@ -68,11 +68,13 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
 
     /** Reports whether a process of the previous keeper still runs. */
     void adopt() throws IOException {
-        boolean runs = process.phase() != Phase.DOWN && driver.adopt();
+        boolean runs = false;
+ if (process.phase() != Phase.DOWN) {
+ runs = driver.adopt();
+ driver.lookUpEnvironment(now());
+ }
         process.allocated(new UnitPorts(process.manifest(), context.ports()).allocate(process.ports(), runs));
-        if (process.phase() != Phase.DOWN) {
-            var unused = driver.knowsEnvironment(now());
-        }
+        
         if (runs) {
             context.logs().guard(context.log(observed.unit(), process.slot()));
             machine.adopted(process);
@@ -88,11 +90,13 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
         }
         applyNewPolicies();
         observeConnections();
+ driver.lookUpEnvironment(now());
         process.id()
-                .filter(id -> process.isServing() && process.proof().isWanted() && driver.knowsEnvironment(now()))
+                .filter(id -> process.isServing() && process.proof().isWanted() && driver.knowsEnvironment())
                 .ifPresent(id -> probes.prove(process.proof(), id, process.ports(), now()));
-        if (process.id().isEmpty() && driver.followPidFile()) {
-            machine.started(process, now());
+        if (process.id().isEmpty() ) {
+ driver.followPidFile();
+ process.id().ifPresent(daemon -> machine.started(process, now()));
         }
         Optional<Exit> exit = driver.pollExit(now());
         if (exit.isPresent()) {
@@ -105,7 +109,7 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
         } else {
             report(MemoryWatch::poll);
             process.id()
-                    .filter(id -> driver.knowsEnvironment(now()))
+                    .filter(id -> driver.knowsEnvironment())
                     .ifPresent(id -> probes.probe(process.phase(), id, process.ports(), now(), this));
         }
     }
