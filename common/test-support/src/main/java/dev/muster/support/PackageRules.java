@@ -15,6 +15,8 @@ import com.tngtech.archunit.lang.ClassesTransformer;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Architecture rules for the packages of any module. Stateless. */
@@ -47,16 +49,17 @@ public final class PackageRules {
         });
     }
 
-    /** Each package below the root uses few of the others. The root composes them, and may use all. */
-    public static ArchRule useFewOthersBelow(String root) {
-        DescribedPredicate<JavaPackage> below = DescribedPredicate.describe(
+    /** Each package below the root uses few of the others. The root composes them, and may use all. Each of {@code groups} counts as one with its subpackages. */
+    public static ArchRule useFewOthersBelow(String root, String... groups) {
+        Function<JavaPackage, String> groupOf = each -> Stream.of(groups).filter(group -> each.getName().startsWith(group + ".")).findFirst().orElse(each.getName());
+ DescribedPredicate<JavaPackage> below = DescribedPredicate.describe(
                 "are below " + root, each -> each.getName().startsWith(root + "."));
         return all(PACKAGES).that(below).should(new ArchCondition<>("use at most " + MAX_USED_PACKAGES + " others") {
             @Override
             public void check(JavaPackage each, ConditionEvents events) {
                 List<String> used = each.getPackageDependenciesFromThisPackage().stream()
                         .filter(below)
-                        .map(JavaPackage::getName)
+                        .map(groupOf).filter(name -> !name.equals(groupOf.apply(each))).distinct()
                         .sorted()
                         .toList();
                 if (used.size() > MAX_USED_PACKAGES) {

@@ -43,8 +43,7 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule decisionsAreFreeOfIo = noClasses()
             .that()
-            .haveNameMatching(
-                    ".*\\.(UnitStateMachine|UnitProcess(es)?|Replacement|RestartPolicy|MemoryHealing|GrownSizes)")
+            .resideInAnyPackage("..unit.state", "..unit.deployment", "..unit.healing", "..unit.replacement", "..unit.lifecycle")
             .should()
             .dependOnClassesThat()
             .haveNameMatching(
@@ -68,7 +67,7 @@ final class ArchitectureTest {
 
     /** The package {@code keeper} composes a keeper. */
     @ArchTest
-    static final ArchRule otherPackagesUseFewOthers = PackageRules.useFewOthersBelow("dev.muster.keeper");
+    static final ArchRule otherPackagesUseFewOthers = PackageRules.useFewOthersBelow("dev.muster.keeper", "dev.muster.keeper.unit");
 
     @ArchTest
     static final ArchRule packagesAreNullMarked = PackageRules.areNullMarked();

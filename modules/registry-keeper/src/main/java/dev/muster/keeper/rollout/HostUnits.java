@@ -6,12 +6,12 @@ import dev.muster.keeper.edge.Readiness;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Manifests;
 import dev.muster.keeper.manifest.RunningManifest;
-import dev.muster.keeper.unit.KeeperContext;
-import dev.muster.keeper.unit.ManifestOrigin;
-import dev.muster.keeper.unit.ProbeReport;
 import dev.muster.keeper.unit.Unit;
-import dev.muster.keeper.unit.UnitFile;
 import dev.muster.keeper.unit.UnitInstances;
+import dev.muster.keeper.unit.context.KeeperContext;
+import dev.muster.keeper.unit.lifecycle.ManifestOrigin;
+import dev.muster.keeper.unit.probing.ProbeReport;
+import dev.muster.keeper.unit.store.UnitFile;
 import dev.muster.reserved.IncidentType;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -109,7 +109,7 @@ public final class HostUnits implements AutoCloseable {
     public Optional<Path> lastLog(String name) {
         return Optional.of(name)
                 .filter(leftovers::contains)
-                .map(context::lastLog)
+                .map(unit -> context.log(unit, UnitFile.logSlotOf(folder, unit)))
                 .filter(Files::exists);
     }
 
@@ -141,7 +141,7 @@ public final class HostUnits implements AutoCloseable {
         String text = last.name() + ".yaml is invalid, so the unit "
                 + (unit.isPresent() ? "keeps its last good manifest" : "is not supervised")
                 + "; see 'muster keeper ps', correct the file, and run 'muster keeper apply'";
-        context.recordIncident(new UnitInstances(last, registry, context.namespace(), false)
+        context.recordIncident(new UnitInstances(last, registry, context, false)
                 .incident(IncidentType.MANIFEST_INVALID, name + ".manifest", text));
     }
 

@@ -6,6 +6,11 @@ import dev.muster.keeper.memory.ErrorCounts;
 import dev.muster.keeper.memory.WatchMark;
 import dev.muster.keeper.process.PidFile;
 import dev.muster.keeper.process.ProcessId;
+import dev.muster.keeper.unit.context.KeeperContext;
+import dev.muster.keeper.unit.lifecycle.Phase;
+import dev.muster.keeper.unit.lifecycle.ProcessRecord;
+import dev.muster.keeper.unit.lifecycle.UnitRecord;
+import dev.muster.keeper.unit.store.UnitFile;
 import java.util.Optional;
 
 /** Adds what the file of a unit lacks if a keeper up to release 0.5.0 has written it. Stateless. */

@@ -2,6 +2,9 @@
 package dev.muster.keeper.unit;
 
 import dev.muster.client.InstanceStatus;
+import dev.muster.keeper.unit.lifecycle.Phase;
+import dev.muster.keeper.unit.lifecycle.UnitRecord;
+import dev.muster.keeper.unit.probing.PeriodicProbe;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -3,6 +3,10 @@ package dev.muster.keeper.unit;
 
 import com.google.gson.JsonObject;
 import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.unit.context.KeeperContext;
+import dev.muster.keeper.unit.deployment.Publication;
+import dev.muster.keeper.unit.lifecycle.ManifestOrigin;
+import dev.muster.keeper.unit.probing.ProbeReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

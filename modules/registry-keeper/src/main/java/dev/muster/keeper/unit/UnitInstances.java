@@ -12,6 +12,9 @@ import dev.muster.keeper.manifest.Manifest.Address;
 import dev.muster.keeper.manifest.Manifest.Listing;
 import dev.muster.keeper.registration.Confirmation;
 import dev.muster.keeper.registration.UnitRegistrations;
+import dev.muster.keeper.unit.context.KeeperContext;
+import dev.muster.keeper.unit.deployment.Publication;
+import dev.muster.keeper.unit.lifecycle.ProcessRecord;
 import dev.muster.reserved.IncidentType;
 import java.util.Map;
 import java.util.Optional;
@@ -28,27 +31,15 @@ public final class UnitInstances {
     private final String namespace;
     private final boolean hasSecondId;
 
-    /** {@code namespace} is the default for manifests that do not set one. */
-    public UnitInstances(Manifest manifest, KeeperContext.RegistryAccess registry, String namespace, boolean hasSecondId) {
+    
+    public UnitInstances(Manifest manifest, KeeperContext.RegistryAccess registry, KeeperContext context, boolean hasSecondId) {
         this.hasSecondId = hasSecondId;
         this.manifest = manifest;
         this.registry = registry;
-        this.namespace = namespaceOf(manifest, namespace);
+        this.namespace = context.namespaceOf(manifest);
     }
 
-    /** The service in which the keeper lists a process, as {@code NAMESPACE/SERVICE}. */
-    static Optional<String> listedAs(Manifest manifest, KeeperContext context) {
-        return manifest.listing()
-                .filter(listing -> context.hasRegistry())
-                .map(listing -> namespaceOf(manifest, context.namespace()) + "/" + listing.service());
-    }
-
-    private static String namespaceOf(Manifest manifest, String otherwise) {
-        return manifest.listing()
-                .map(Listing::namespace)
-                .filter(named -> !named.isEmpty())
-                .orElse(otherwise);
-    }
+    
 
     /** Empty if the manifest registers nothing. */
     Optional<InstanceKey> listedKey() {

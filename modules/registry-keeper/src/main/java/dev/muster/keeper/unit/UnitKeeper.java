@@ -7,7 +7,24 @@ import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.process.ProcessId;
 import dev.muster.keeper.process.Processes;
-import dev.muster.keeper.unit.Action.Step;
+import dev.muster.keeper.unit.context.KeeperContext;
+import dev.muster.keeper.unit.deployment.Publication;
+import dev.muster.keeper.unit.lifecycle.Action;
+import dev.muster.keeper.unit.lifecycle.Action.Step;
+import dev.muster.keeper.unit.lifecycle.HostFacts;
+import dev.muster.keeper.unit.lifecycle.ManifestOrigin;
+import dev.muster.keeper.unit.lifecycle.Phase;
+import dev.muster.keeper.unit.lifecycle.ProcessRecord;
+import dev.muster.keeper.unit.lifecycle.UnitProcess;
+import dev.muster.keeper.unit.probing.ProbeReport;
+import dev.muster.keeper.unit.program.BeforeCommand;
+import dev.muster.keeper.unit.program.ProcessDriver;
+import dev.muster.keeper.unit.program.UnitPrograms;
+import dev.muster.keeper.unit.program.UnitSecrets;
+import dev.muster.keeper.unit.program.UnrecordedProcesses;
+import dev.muster.keeper.unit.state.UnitState;
+import dev.muster.keeper.unit.state.UnitStateMachine;
+import dev.muster.keeper.unit.store.UnitFile;
 import dev.muster.reserved.IncidentType;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -107,7 +124,7 @@ final class UnitKeeper implements Unit {
         ProcessRecord second = stored.second();
         if (second != null && stored.lifecycle() == null) {
             ProcessRecord surplus = (second.slot() == 1) == machine.hasSecondId() ? stored.serving() : second;
-            new UnitInstances(manifest(), registry, context.namespace(), !machine.hasSecondId())
+            new UnitInstances(manifest(), registry, context, !machine.hasSecondId())
                     .takeOverSecond(surplus);
         }
     }
@@ -475,7 +492,7 @@ final class UnitKeeper implements Unit {
     }
 
     private UnitInstances instances(UnitProcess process) {
-        return new UnitInstances(process.manifest(), registry, context.namespace(), machine.hasSecondId());
+        return new UnitInstances(process.manifest(), registry, context, machine.hasSecondId());
     }
 
     private Instant now() {

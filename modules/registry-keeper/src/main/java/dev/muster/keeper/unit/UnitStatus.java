@@ -6,6 +6,8 @@ import com.google.gson.JsonObject;
 import dev.muster.keeper.edge.Routes;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.process.ProcessId;
+import dev.muster.keeper.unit.lifecycle.Phase;
+import dev.muster.keeper.unit.lifecycle.UnitRecord;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;

@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit.deployment;
+
+/**
+ * How a manifest is deployed. Immutable. Part of the unit's file.
+ *
+ * @param isForced whether the old process is stopped even if callers cannot be told
+ * @param isPrepared whether another copy has run the command {@code before}
+ * @param isNew whether the unit has no former manifest, so that a failure removes it
+ */
+public record DeploymentOptions(boolean isForced, boolean isPrepared, boolean isNew) {}

@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit.healing;
+
+import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.memory.LaunchCommand;
+import dev.muster.keeper.memory.MemoryOption;
+import dev.muster.keeper.memory.SizeOptions;
+import dev.muster.keeper.unit.lifecycle.UnitProcess;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sizes that memory errors have raised. A growth lasts while the operator's own size stays what it was. That size
+ * may be in a script or a file that only the JVM reads, so the options of each new JVM are compared, too. No I/O; not
+ * thread-safe.
+ */
+public final class GrownSizes {
+    /** The memory of a host differs slightly between boots. */
+    private static final long HOST_ROUNDING = 64L << 20;
+
+    /**
+     * The operator's size in bytes; 0 if the JVM chooses it.
+     *
+     * @param declared as the manifest shows it
+     * @param observed as the JVM shows it; null if its options were unknown
+     */
+    record Base(long declared, @Nullable Long observed) {}
+
+    private final long hostBytes;
+    private final Map<MemoryOption, Long> sizes = new EnumMap<>(MemoryOption.class);
+    private final Map<MemoryOption, Base> bases = new EnumMap<>(MemoryOption.class);
+
+    GrownSizes(MemoryRecord stored, long hostBytes) {
+        this.hostBytes = hostBytes / HOST_ROUNDING * HOST_ROUNDING;
+        sizes.putAll(stored.sizes());
+        Optional.ofNullable(stored.bases()).ifPresent(bases::putAll);
+    }
+
+    public Map<MemoryOption, Long> sizes() {
+        return Map.copyOf(sizes);
+    }
+
+    Map<MemoryOption, Base> bases() {
+        return Map.copyOf(bases);
+    }
+
+    /** Raises a size that was too small for this process. */
+    void grow(MemoryOption option, long bytes, UnitProcess process) {
+        Optional<Long> observed = observed(option, process);
+        long declared = declared(option, process.manifest());
+        if (!sizes.containsKey(option)) {
+            if (process.sizes().containsKey(option) && observed.orElse(declared) >= bytes) {
+                // The process had a forgotten growth, and the operator's size is enough.
+                return;
+            }
+            bases.put(option, new Base(declared, observed.orElse(null)));
+        }
+        sizes.put(option, bytes);
+    }
+
+    /** Forgets each growth that the manifest overrules, by another size or by its cap. */
+    public void yieldTo(Manifest manifest) {
+        forgetIf((option, bytes) -> isOverruled(option, bytes, manifest));
+    }
+
+    /** The sizes for a process of this manifest, which may not be in force yet. */
+    public Map<MemoryOption, Long> sizesFor(Manifest manifest) {
+        return sizes.entrySet().stream()
+                .filter(size -> !isOverruled(size.getKey(), size.getValue(), manifest))
+                .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    private boolean isOverruled(MemoryOption option, long bytes, Manifest manifest) {
+        return bytes > manifest.memory().capBytes().orElse(bytes)
+                || overrules(declared(option, manifest), base(option).map(Base::declared), bytes);
+    }
+
+    private boolean isOverruled(MemoryOption option, long bytes, UnitProcess process) {
+        return process.sizes().containsKey(option)
+                && observed(option, process)
+                        .filter(own -> overrules(own, base(option).map(Base::observed), bytes))
+                        .isPresent();
+    }
+
+    /** Whether this process overrides a new size of the operator with a growth. */
+    public boolean overrideOperator(UnitProcess process) {
+        return sizes.entrySet().stream().anyMatch(size -> isOverruled(size.getKey(), size.getValue(), process));
+    }
+
+    /** Forgets each growth with which this process overrides a new size of the operator. */
+    public void yieldTo(UnitProcess process) {
+        forgetIf((option, bytes) -> isOverruled(option, bytes, process));
+    }
+
+    public void clear() {
+        sizes.clear();
+        bases.clear();
+    }
+
+    /** If the earlier size is unknown, the larger size wins. */
+    private static boolean overrules(long own, Optional<Long> earlier, long grown) {
+        return earlier.isPresent() ? own != earlier.get() : own >= grown;
+    }
+
+    private void forgetIf(BiPredicate<MemoryOption, Long> condition) {
+         sizes.entrySet().removeIf(size -> condition.test(size.getKey(), size.getValue()));
+        bases.keySet().retainAll(sizes.keySet());
+    }
+
+    private Optional<Base> base(MemoryOption option) {
+        return Optional.ofNullable(bases.get(option));
+    }
+
+    private long declared(MemoryOption option, Manifest manifest) {
+        return new LaunchCommand(manifest.argv(), manifest.environment())
+                .options()
+                .requested(option, hostBytes);
+    }
+
+    private Optional<Long> observed(MemoryOption option, UnitProcess process) {
+        return process.jvm()
+                .options()
+                .map(words -> new SizeOptions(words).without(process.sizes()).requested(option, hostBytes));
+    }
+}

@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit.healing;
+
+import dev.muster.keeper.memory.MemoryError;
+import dev.muster.keeper.memory.MemoryErrorKind;
+import dev.muster.keeper.memory.MemoryGrowth;
+import dev.muster.keeper.unit.lifecycle.Action;
+import dev.muster.keeper.unit.lifecycle.PendingError;
+import dev.muster.keeper.unit.lifecycle.Phase;
+import dev.muster.keeper.unit.lifecycle.UnitProcess;
+import dev.muster.keeper.unit.replacement.Replacement;
+import dev.muster.reserved.IncidentType;
+import java.time.Instant;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows the memory errors that lead to no replacement. The errors of one process share an incident while their kind
+ * and the reason stay, and so do all retries of a unit that was given up. An incident has at most one bundle. A heap
+ * dump pauses the JVM, so the bundle waits until the JVM gets no calls. No I/O; not thread-safe.
+ */
+public final class RefusedErrors {
+    /**
+     * The suspect in the unit's file.
+     *
+     * @param start identifies its process
+     * @param facts for the description of the bundle
+     * @param hasBundle whether the bundle is complete
+     */
+    public record Stored(
+            long start,
+            MemoryErrorKind kind,
+            MemoryGrowth.Reason reason,
+            String name,
+            Map<String, String> facts,
+            boolean hasBundle) {}
+
+    private static final class Report {
+        final long start;
+        final MemoryErrorKind kind;
+        final MemoryGrowth.Reason reason;
+        final String name;
+        boolean isDiagnosing;
+        boolean hasBundle;
+
+        Report(long start, MemoryErrorKind kind, MemoryGrowth.Reason reason, String name) {
+            this.start = start;
+            this.kind = kind;
+            this.reason = reason;
+            this.name = name;
+        }
+    }
+
+    /** The last process that has run out of memory. A failure up to the given time is a consequence. */
+    private record Suspect(UnitProcess process, Map<String, String> facts, Report report, Instant until) {}
+
+    private final BooleanSupplier hasGivenUp;
+    private final Consumer<Action> actions;
+    private final Map<MemoryErrorKind, Report> reports = new EnumMap<>(MemoryErrorKind.class);
+    private @Nullable Suspect suspect;
+
+    public RefusedErrors(BooleanSupplier hasGivenUp, Consumer<Action> actions) {
+        this.hasGivenUp = hasGivenUp;
+        this.actions = actions;
+    }
+
+    /** Continues from the unit's file. The process may have failed while no keeper ran, so the time for a failure begins again. */
+    public void resume(Stored stored, UnitProcess current, Instant now) {
+        if (stored.start() == current.start()) {
+            Report report = new Report(stored.start(), stored.kind(), stored.reason(), stored.name());
+            report.hasBundle = stored.hasBundle();
+            reports.put(report.kind, report);
+            suspect = new Suspect(current, stored.facts(), report, now.plus(PendingError.AFTERMATH));
+        }
+    }
+
+    @Nullable
+    Stored toRecord() {
+        if (suspect == null) {
+            return null;
+        }
+        Report report = suspect.report();
+        return new Stored(
+                suspect.process().start(), report.kind, report.reason, report.name, suspect.facts(), report.hasBundle);
+    }
+
+    /** Forgets an error that no failure has followed in time. */
+    public void tick(Instant now) {
+        if (suspect != null && now.isAfter(suspect.until()) && suspect.process().phase() != Phase.UNREADY) {
+            suspect = null;
+        }
+    }
+
+    /** Notes an error. {@code names} supplies the name if it needs a new incident. */
+    void add(
+            UnitProcess process, MemoryError error, MemoryGrowth.Refused refusal, Supplier<String> names, Instant now) {
+        Report report = reports.get(error.kind());
+        if (report == null
+                || report.reason != refusal.reason()
+                || (report.start != process.start() && !hasGivenUp.getAsBoolean())) {
+            report = new Report(process.start(), error.kind(), refusal.reason(), names.get());
+            reports.put(error.kind(), report);
+            actions.accept(new Action.RecordIncident(
+                    IncidentType.MEMORY_ERROR_WITHOUT_RESTART,
+                    report.name,
+                    refusal.reason() + ": " + refusal.text() + "; " + error.describe() + " (pid " + process.pid() + ")"
+                            + error.evidenceClause()));
+        }
+        // An exhaustion tells more than a lesser error that follows it.
+        if (error.isExhaustion() || suspicionOf(process).isEmpty()) {
+            process.reported(process.reported().withMemoryIncident(report.name));
+        }
+        if (error.isExhaustion()) {
+            suspect = new Suspect(process, mostTelling(process, error), report, now.plus(PendingError.AFTERMATH));
+        }
+    }
+
+    /** A JVM with a full heap repeats its error, but can seldom print the place again. */
+    private Map<String, String> mostTelling(UnitProcess process, MemoryError next) {
+        return suspicionOf(process)
+                .filter(last -> last.report().kind == next.kind())
+                .map(Suspect::facts)
+                .filter(first -> MemoryError.hasSite(first) || next.site().isEmpty())
+                .orElseGet(next::facts);
+    }
+
+    /** An error of this kind has led to a replacement, which writes its own bundle. */
+    void replaced(MemoryErrorKind kind) {
+        reports.remove(kind);
+        suspect = null;
+    }
+
+    /** Lets the next error of each kind have a new incident. */
+    void renew() {
+        reports.clear();
+    }
+
+    /** The name of the incident whose error would explain a failure of this process now. */
+    public Optional<String> incidentOf(UnitProcess process) {
+        return suspicionOf(process).map(last -> last.report().name);
+    }
+
+    private Optional<Suspect> suspicionOf(UnitProcess process) {
+        return Optional.ofNullable(suspect).filter(last -> last.process() == process);
+    }
+
+    /** Orders the bundle if it is due. Has to precede the step that kills a hung process. */
+    public void diagnose(Instant now) {
+        Suspect last = suspect;
+        if (last == null || last.report().hasBundle || last.report().isDiagnosing || !hasFailed(last.process())) {
+            return;
+        }
+        UnitProcess process = last.process();
+        last.report().isDiagnosing = true;
+        process.delay().spareUntil(now.plus(Replacement.HUNG_ALONE));
+        actions.accept(new Action.Diagnose(
+                process,
+                last.report().name,
+                last.facts(),
+                Optional.empty(),
+                summary -> diagnosed(process, last.report(), summary)));
+    }
+
+    private void diagnosed(UnitProcess process, Report report, String summary) {
+        process.delay().spareUntil(Instant.MIN);
+        report.hasBundle = true;
+        if (!summary.isEmpty()) {
+            actions.accept(new Action.RecordIncident(
+                    IncidentType.MEMORY_DIAGNOSED,
+                    report.name,
+                    "bundle " + report.name + " of pid " + process.pid() + "; " + summary));
+        }
+    }
+
+    private static boolean hasFailed(UnitProcess process) {
+        return process.isActive()
+                ? process.phase() != Phase.READY
+                : process.phase() == Phase.HUNG || process.failure().isPresent();
+    }
+}

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit.lifecycle;
+
+import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.memory.LogPosition;
+import dev.muster.keeper.memory.MemoryOption;
+import dev.muster.keeper.memory.WatchMark;
+import dev.muster.keeper.process.PidFile;
+import dev.muster.keeper.process.ProcessId;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The persistent state of one process of a unit. A unit has two processes during a rolling replacement. Immutable. Part
+ * of the unit's file.
+ *
+ * @param start the number of the start
+ * @param slot 0 or 1: selects one of the unit's two logs
+ * @param process the process, if its id is known already
+ * @param ports the ports of the process, by endpoint name
+ * @param claim the claim to the registration; empty if there is none
+ * @param details null in the files of releases up to 0.5.0
+ */
+public record ProcessRecord(
+        long start,
+        int slot,
+        @Nullable ProcessId process,
+        Map<String, Integer> ports,
+        String claim,
+        @Nullable Details details) {
+    /**
+     * What the next keeper needs to continue with a process.
+     *
+     * @param manifest the manifest that has started it
+     * @param sizes the grown sizes that it got
+     * @param mark the memory errors that are handled
+     * @param logStart where its output begins; null if that is unknown
+     * @param launch tells its pid file from a stale one
+     * @param variables the digest of its files of variables
+     * @param isStillListed whether its drain waits for the registry and the routes
+     * @param awaitsCalls whether its stop waits for its connections
+     * @param reported null if that is unknown
+     */
+    public record Details(
+            Phase phase,
+            Manifest.Source manifest,
+            Map<MemoryOption, Long> sizes,
+            WatchMark mark,
+            @Nullable LogPosition logStart,
+            PidFile.Launch launch,
+            @Nullable String variables,
+            boolean isStillListed,
+            boolean awaitsCalls,
+            @Nullable ReportedFaults reported) {}
+
+    public ProcessRecord withSlot(int other) {
+        return new ProcessRecord(start, other, process, ports, claim, details);
+    }
+}

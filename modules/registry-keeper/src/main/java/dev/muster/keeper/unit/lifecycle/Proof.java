@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit.lifecycle;
+
+import java.time.Instant;
+
+/**
+ * Whether a process has passed a probe that began after a certain moment. A hanging process still counts as ready until several probes
+ * have timed out. No I/O; not thread-safe.
+ */
+public final class Proof {
+    private Instant wanted = Instant.MIN;
+    private Instant given = Instant.MIN;
+
+    /** Asks for a probe, unless one has passed since this moment. */
+    public void requireSince(Instant moment) {
+        wanted = moment;
+    }
+
+    public boolean isWanted() {
+        return given.isBefore(wanted);
+    }
+
+    public void passed(Instant begunAt) {
+        given = begunAt;
+    }
+}

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit.lifecycle;
+
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What incidents have said about a process that may run on. Immutable. Part of the unit's file.
+ *
+ * @param memoryIncident the name of the incident of its last memory error that led to no replacement. A lesser
+ *     error does not displace an exhaustion that may still cause a failure
+ * @param unreadySince in epoch milliseconds; null unless a recovery is still to be reported
+ */
+public record ReportedFaults(
+        @Nullable String memoryIncident, @Nullable Long unreadySince) {
+    static final ReportedFaults NONE = new ReportedFaults(null, null);
+
+    public ReportedFaults withMemoryIncident(String name) {
+        return new ReportedFaults(name, unreadySince);
+    }
+
+    /** Keeps an earlier beginning, because the next keeper counts each phase from its own start. */
+    ReportedFaults unready(Instant since) {
+        return unreadySince == null ? new ReportedFaults(memoryIncident, since.toEpochMilli()) : this;
+    }
+
+    ReportedFaults recovered() {
+        return new ReportedFaults(memoryIncident, null);
+    }
+}

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit.lifecycle;
+
+import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.manifest.RunningManifest;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which manifest starts the next process of a unit. A file that an operator has tried to deploy does not count until that has succeeded,
+ * not even for the next keeper. No I/O; not thread-safe.
+ */
+public final class UnitManifests {
+    /**
+     * The form in the unit's file.
+     *
+     * @param loaded has the policies
+     * @param process describes the next process
+     * @param withheld the file that waits for a successful deployment
+     * @param prepared identifies the program whose command {@code before} has succeeded
+     */
+    public record Stored(
+            Manifest.Source loaded, Manifest.Source process, Manifest.@Nullable Source withheld, String prepared) {
+        /** The host may have been renamed since. */
+        public Stored on(String host) {
+            return new Stored(loaded.on(host), process.on(host), withheld == null ? null : withheld.on(host), prepared);
+        }
+
+        public Optional<Manifest> parse(String unit) {
+            return RunningManifest.stored(unit, loaded).map(policies -> RunningManifest.of(process, policies));
+        }
+    }
+
+    private Manifest inForce;
+    private Manifest.Source loaded;
+    private Manifest.@Nullable Source withheld;
+    private String prepared = "";
+
+    /** {@code file} is what the keeper has read at its start. It is ignored with {@code keepsStored}. */
+    public UnitManifests(Manifest file, @Nullable Stored record, boolean keepsStored) {
+        inForce = file;
+        loaded = file.source();
+        if (record != null) {
+ Stored stored = record.on(file.source().host());
+            prepared = stored.prepared();
+            Optional<Manifest> former = keepsStored || file.source().equals(stored.withheld())
+                    ? stored.parse(file.unit())
+                    : Optional.empty();
+            if (former.isPresent()) {
+                inForce = former.get();
+                loaded = stored.loaded();
+                withheld = stored.withheld();
+            }
+        }
+    }
+
+    public Stored toRecord() {
+        return new Stored(loaded, inForce.source(), withheld, prepared);
+    }
+
+    public Manifest inForce() {
+        return inForce;
+    }
+
+    public boolean isWithholding() {
+        return withheld != null && !withheld.equals(inForce.source());
+    }
+
+    public void load(Manifest manifest) {
+        inForce = manifest;
+        loaded = manifest.source();
+        withheld = null;
+    }
+
+    /** Stays with the manifest that is known to work, until {@code file} is loaded. */
+    public void withhold(Manifest file, Manifest working) {
+        withheld = file.source();
+        inForce = working;
+    }
+
+    /** Whether the manifest in force has no command {@code before} that has yet to succeed. */
+    public boolean isPrepared() {
+        return inForce.launch().before().isEmpty() || prepared.equals(program(inForce));
+    }
+
+    public void prepared(Manifest manifest) {
+        prepared = manifest.launch().before().isEmpty() ? "" : program(manifest);
+    }
+
+    private static String program(Manifest manifest) {
+        return List.of(
+                        manifest.launch().before(),
+                        manifest.argv(),
+                        manifest.folder(),
+                        manifest.listing().map(Manifest.Listing::version).orElse(""))
+                .toString();
+    }
+}

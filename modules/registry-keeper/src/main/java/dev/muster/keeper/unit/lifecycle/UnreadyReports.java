@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit.lifecycle;
+
+import dev.muster.reserved.IncidentType;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.function.Consumer;
+
+/** Reports in incidents that a process runs and is not ready, and that it has recovered. No I/O; not thread-safe. */
+public final class UnreadyReports {
+    /** A shorter time is no incident, and an exit that follows within it has its own. */
+    private static final Duration BRIEF = Duration.ofSeconds(2);
+
+    private static final Duration LONG = Duration.ofSeconds(30);
+
+    /** Keeps a flapping process from filling the journal. */
+    private static final Duration MIN_INTERVAL = Duration.ofMinutes(1);
+
+    /** After a quiet time, this many reports need no interval. */
+    private static final int BURST = 5;
+
+    private final Consumer<Action> actions;
+
+    // The beginnings of the unready times that were reported last.
+    private Instant explained = Instant.MIN;
+    private Instant stuck = Instant.MIN;
+
+    private String lastNote = "";
+    private Instant quietUntil = Instant.MIN;
+
+    public UnreadyReports(Consumer<Action> actions) {
+        this.actions = actions;
+    }
+
+    /** Whether a process has got no calls for a long time, and no liveness probe will end it. */
+    public static boolean isStuck(UnitProcess process, Instant now) {
+        return isUnreadyFor(LONG, process, now) && process.manifest().alive().isEmpty();
+    }
+
+    public static String describeStuck(UnitProcess process) {
+        return "process " + process.pid() + " has not been ready for " + RestartPolicy.format(LONG);
+    }
+
+    /** Names the failing probe if that is due. The registry has no other source for why the instance is down. */
+    public void explain(UnitProcess process, Instant now) {
+        if (isUnreadyFor(BRIEF, process, now)
+                && process.probeProblem().isPresent()
+                && !(process.since().equals(explained) && process.probeNote().equals(lastNote))
+                && !now.isBefore(quietUntil)) {
+            Instant earliest = now.minus(MIN_INTERVAL.multipliedBy(BURST - 1L));
+            quietUntil = (quietUntil.isAfter(earliest) ? quietUntil : earliest).plus(MIN_INTERVAL);
+            report(process, "process " + process.pid() + " is not ready" + process.probeNote());
+        }
+    }
+
+    public void reportStuck(UnitProcess process) {
+        if (!process.since().equals(stuck)) {
+            stuck = process.since();
+            report(
+                    process,
+                    describeStuck(process) + process.probeNote()
+                            + "; only a manifest with the probe alive restarts it; to do that now, use 'muster keeper restart'");
+        }
+    }
+
+    /** Follows only a report, so the limit for a flapping process applies here, too. */
+    public void reportRecovery(UnitProcess process) {
+        Long since = process.reported().unreadySince();
+        if (since != null && process.phase() == Phase.READY) {
+            process.reported(process.reported().recovered());
+            actions.accept(new Action.RecordIncident(
+                    IncidentType.PROCESS_READY_AGAIN,
+                    Long.toString(process.start()),
+                    "process " + process.pid() + " is ready again after "
+                            + Duration.between(Instant.ofEpochMilli(since), process.since())
+                                    .toSeconds() + " s"));
+        }
+    }
+
+    private void report(UnitProcess process, String text) {
+        process.reported(process.reported().unready(process.since()));
+        explained = process.since();
+        lastNote = process.probeNote();
+        actions.accept(new Action.RecordIncident(IncidentType.PROCESS_UNREADY, Long.toString(process.start()), text));
+    }
+
+    private static boolean isUnreadyFor(Duration length, UnitProcess process, Instant now) {
+        return process.phase() == Phase.UNREADY && !now.isBefore(process.since().plus(length));
+    }
+}

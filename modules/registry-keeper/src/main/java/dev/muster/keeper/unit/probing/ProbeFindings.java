@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit.probing;
+
+import dev.muster.client.InstanceKey;
+import dev.muster.host.probe.ProbeOutcome;
+import dev.muster.keeper.edge.Readiness;
+import dev.muster.keeper.unit.lifecycle.Phase;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Collects the results of the probes of one program for its {@link ProbeReport}. No I/O; not thread-safe. */
+public final class ProbeFindings {
+    /** By the key of the probe in the manifest. */
+    private final Map<String, String> warnings = new TreeMap<>();
+
+    private Readiness whileUnready;
+    private boolean hasResult;
+
+    /** {@code phase} is that of the program before the first probe of this keeper. */
+    public ProbeFindings(Phase phase) {
+        whileUnready = switch (phase) {
+            case READY -> Readiness.BUSY;
+            case UNREADY -> Readiness.POSSIBLY_BUSY;
+            case DOWN, STARTING, DRAINING, STOPPING, HUNG -> Readiness.UNAVAILABLE;
+        };
+    }
+
+    /** {@code phase} is the one to which the result has led. */
+    public void readinessProbed(PeriodicProbe.Result result, Phase phase) {
+        note("ready", result);
+        if (result.success() && phase == Phase.READY) {
+            whileUnready = Readiness.BUSY;
+        } else if (phase == Phase.STARTING || !(result.success() || result.isTimeout())) {
+            whileUnready = Readiness.UNAVAILABLE;
+        }
+    }
+
+    public void livenessProbed(PeriodicProbe.Result result) {
+        note("alive", result);
+    }
+
+    /** A new manifest may have removed a probe. */
+    public void forgetWarnings() {
+        warnings.clear();
+    }
+
+    public ProbeReport report(Optional<InstanceKey> instance, Phase phase) {
+        Readiness readiness = switch (phase) {
+            case READY -> Readiness.READY;
+            case UNREADY -> whileUnready;
+            case DOWN, STARTING, DRAINING, STOPPING, HUNG -> Readiness.UNAVAILABLE;
+        };
+        boolean isProbed = phase == Phase.STARTING || phase == Phase.READY || phase == Phase.UNREADY;
+        return new ProbeReport(
+                instance, readiness, isProbed ? List.copyOf(warnings.values()) : List.of(), hasResult);
+    }
+
+    private void note(String key, PeriodicProbe.Result result) {
+        hasResult = true;
+        warnings.remove(key);
+        if (result.outcome() instanceof ProbeOutcome.Passed passed) {
+            passed.redirect().ifPresent(status -> warnings.put(key, redirectWarning(key, status)));
+        }
+    }
+
+    private static String redirectWarning(String key, int status) {
+        return "the probe " + key + " passes only by a redirect (HTTP " + status + "; expected: 2xx), so it may miss a "
+                + "broken application. Use the final URL, or set " + key
+                + ".headers, for instance {X-Forwarded-Proto: https}";
+    }
+}

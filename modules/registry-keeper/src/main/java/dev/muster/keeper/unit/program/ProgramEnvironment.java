@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit.program;
+
+import dev.muster.keeper.manifest.EnvironmentFile;
+import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.manifest.Template;
+import dev.muster.keeper.process.Account;
+import dev.muster.keeper.process.Launcher;
+import dev.muster.keeper.process.ProcessId;
+import dev.muster.keeper.process.Processes;
+import dev.muster.keeper.process.UserSwitch;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What the keys {@code environment-file} and {@code user} mean at one moment. A process keeps it for its probes and commands. Immutable.
+ *
+ * @param variables those of the files
+ * @param userSwitch empty if the commands run as the keeper's user
+ */
+record ProgramEnvironment(Map<String, String> variables, Optional<Account> account, Optional<UserSwitch> userSwitch) {
+    /** Tells a library in the process in which service the keeper lists it. */
+    static final String LISTED_AS_VARIABLE = "MUSTER_LISTED_AS";
+
+    static ProgramEnvironment read(Manifest manifest) throws IOException {
+        return of(manifest, EnvironmentFile.read(manifest.launch()));
+    }
+
+    /**
+     * For a process of the previous keeper, whose files may have changed since, or be gone. A process can overwrite its
+     * variables, so commands of root get none from a process that has dropped its privileges.
+     */
+    static ProgramEnvironment adopted(Manifest manifest, Optional<ProcessId> process, Processes processes)
+            throws IOException {
+        Optional<ProcessId> running = process.filter(processes::isAlive);
+        ProgramEnvironment actual = withActual(manifest, running.map(processes::environment).orElse(Map.of()));
+        boolean wouldLendRights = actual.userSwitch.isEmpty()
+                && running.filter(processes::hasFewerRights).isPresent();
+        return wouldLendRights ? read(manifest) : actual;
+    }
+
+    private static ProgramEnvironment withActual(Manifest manifest, Map<String, String> actual) throws IOException {
+        Map<String, String> variables = new HashMap<>();
+        try {
+            variables.putAll(EnvironmentFile.read(manifest.launch()));
+        } catch (IOException gone) {
+            variables.putAll(actual);
+            variables.remove(Launcher.MARK_VARIABLE);
+            variables.remove(LISTED_AS_VARIABLE);
+        }
+        variables.replaceAll(actual::getOrDefault);
+        return of(manifest, variables);
+    }
+
+    private static ProgramEnvironment of(Manifest manifest, Map<String, String> variables) throws IOException {
+        Optional<String> user = manifest.launch().user();
+        if (user.isEmpty()) {
+            return new ProgramEnvironment(variables, Optional.empty(), Optional.empty());
+        }
+        Account account = Account.named(user.get());
+        return new ProgramEnvironment(variables, Optional.of(account), UserSwitch.to(account));
+    }
+
+    /** All variables. The manifest overrides its files, so that a port in a file cannot defeat {@code port: auto}. */
+    Map<String, String> merge(Manifest manifest, Map<String, Integer> ports) {
+        Map<String, String> all = new HashMap<>(account.map(Account::variables).orElse(Map.of()));
+        all.putAll(variables);
+        manifest.environment().forEach((name, value) -> all.put(name, Template.fill(value, ports)));
+        all.put("MUSTER_UNIT", manifest.unit());
+        return all;
+    }
+
+    /** Without these keys, a probe gets nothing of the unit, as up to release 0.5.0. */
+    void setUpProbe(ProcessBuilder probe, Manifest manifest, Map<String, Integer> ports) {
+        if (account.isPresent() || !manifest.launch().environmentFiles().isEmpty()) {
+            probe.directory(manifest.folder().toFile()).environment().putAll(merge(manifest, ports));
+            userSwitch.ifPresent(user -> user.apply(probe));
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "variables " + variables.keySet();
+    }
+}

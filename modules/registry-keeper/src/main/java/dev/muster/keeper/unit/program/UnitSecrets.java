@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit.program;
+
+import dev.muster.config.HiddenValues;
+import dev.muster.config.SecretVariables;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** The secrets that the programs of a unit got from files of variables. Former ones stay, because the log outlives a process. Thread-safe. */
+public final class UnitSecrets {
+    private static final int MAX_CHARS = 1 << 20;
+
+    private final Set<String> values = new LinkedHashSet<>();
+
+    /** Remembers the values that may be secret, and returns its argument. */
+    synchronized ProgramEnvironment add(ProgramEnvironment environment) {
+        List<String> secrets = SecretVariables.valuesOf(environment.variables());
+        secrets.forEach(values::remove);
+        values.addAll(secrets);
+        int chars = values.stream().mapToInt(String::length).sum();
+        for (Iterator<String> oldest = values.iterator(); chars > MAX_CHARS; oldest.remove()) {
+            chars -= oldest.next().length();
+        }
+        return environment;
+    }
+
+    public synchronized List<String> values() {
+        return List.copyOf(values);
+    }
+
+    public String hideIn(String text) {
+        return new HiddenValues(values()).hideIn(text);
+    }
+}

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit.program;
+
+import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.process.Launcher;
+import dev.muster.keeper.process.PidFile;
+import dev.muster.keeper.process.ProcessFamily;
+import dev.muster.keeper.process.ProcessId;
+import dev.muster.keeper.process.Processes;
+import dev.muster.keeper.process.UnitUser;
+import dev.muster.keeper.unit.context.KeeperContext;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stops the processes whose start the previous keeper could not store, so that a unit never runs twice. They are not adopted, because
+ * their ports and their manifest are unknown.
+ *
+ * <p>Such a process has the mark of a later start than the stored ones. A program that sets its process title erases its mark, so the
+ * keeper also puts the process id into the name of an empty file, which most full file systems still allow. Confined to the keeper's
+ * event loop.
+ */
+public final class UnrecordedProcesses {
+    private static final Logger LOG = LoggerFactory.getLogger(UnrecordedProcesses.class);
+
+    private final KeeperContext context;
+    private final Path directory;
+    private final String prefix;
+    private final Map<ProcessId, Path> notes = new HashMap<>();
+    private final List<ProcessFamily> stopping = new ArrayList<>();
+    private Instant killAt = Instant.MAX;
+
+    /** Reads the notes of the previous keeper. */
+    public UnrecordedProcesses(String unit, KeeperContext context) throws IOException {
+        this.context = context;
+        this.directory = context.data().resolve("units");
+        this.prefix = unit + "+unrecorded+";
+        Pattern note = Pattern.compile(Pattern.quote(prefix) + "(.+)\\+([0-9]{1,18})\\+([0-9]{1,18})");
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+            for (Path file : files) {
+                Matcher name = note.matcher(String.valueOf(file.getFileName()));
+                if (name.matches()) {
+                    notes.put(new ProcessId(name.group(1), Long.parseLong(name.group(2)), Long.parseLong(name.group(3))), file);
+                }
+            }
+        }
+    }
+
+    /** Tells the next keeper of a process that the unit's file may lack. */
+    public void note(ProcessId id) {
+        if (!notes.containsKey(id) && context.processes().isAlive(id)) {
+            Path file = directory.resolve(prefix + id.boot() + "+" + id.pid() + "+" + id.startTicks());
+            try {
+                notes.put(id, Files.createFile(file));
+            } catch (IOException e) {
+                LOG.debug("only its mark identifies process {}", id.pid(), e);
+            }
+        }
+    }
+
+    /**
+     * Asks the unrecorded processes to exit, and returns the oldest one of each session.
+     *
+     * @param firstUnknown the lowest number of a start that the unit's file does not have
+     * @param adopted the processes that this keeper supervises
+     */
+    public List<ProcessId> stop(Manifest manifest, long firstUnknown, List<ProcessId> adopted) {
+        Processes processes = context.processes();
+        UnitUser user = UnitUser.of(manifest.launch().user());
+Map<Long, ProcessId> sessions = new TreeMap<>();
+        Stream.concat(notes.keySet().stream().filter(processes::isAlive), findMarked(manifest, firstUnknown).filter(user::mayHaveStarted))
+                .sorted(Comparator.comparingLong(ProcessId::startTicks).thenComparingLong(ProcessId::pid))
+                .forEach(id -> sessions.putIfAbsent(processes.sessionOf(id), id));
+        adopted.stream().filter(processes::isAlive).map(processes::sessionOf).forEach(sessions::remove);
+        for (ProcessId oldest : sessions.values()) {
+            ProcessFamily family = ProcessFamily.ofDaemon(processes, oldest, new PidFile.Launch(oldest.boot(), oldest.startTicks(), ""), user);
+            family.stopWith(manifest.signals().stop());
+            family.terminate();
+            stopping.add(family);
+        }
+        killAt = context.clock().instant().plus(manifest.grace());
+        return List.copyOf(sessions.values());
+    }
+
+    private Stream<ProcessId> findMarked(Manifest manifest, long firstUnknown) {
+        String mark = Launcher.MARK_VARIABLE + "=" + context.markerPrefix(manifest.unit());
+        Pattern ofAStart = Pattern.compile(Pattern.quote(mark) + "[0-9]{1,18}");
+        return context.processes()
+                .findWithVariable(line -> ofAStart.matcher(line).matches() && Long.parseLong(line.substring(mark.length())) >= firstUnknown)
+                .stream();
+    }
+
+    public boolean areRunning() {
+        return !stopping.isEmpty();
+    }
+
+    /** Continues the stop procedure, and deletes the notes of processes that have exited. */
+    public void tick(Instant now) {
+        for (ProcessFamily family : List.copyOf(stopping)) {
+            boolean remains = family.terminateOrphans();
+            if (!remains) {
+                stopping.remove(family);
+            } else if (now.isAfter(killAt)) {
+                family.kill();
+            }
+        }
+        Map.copyOf(notes).forEach((id, file) -> {
+            if (!context.processes().isAlive(id)) {
+                notes.remove(id);
+                var unused = file.toFile().delete();
+            }
+        });
+    }
+}

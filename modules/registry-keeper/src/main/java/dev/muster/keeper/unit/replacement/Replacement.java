@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit.replacement;
+
+import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.memory.MemoryError;
+import dev.muster.keeper.unit.lifecycle.Phase;
+import dev.muster.keeper.unit.lifecycle.ProcessRecord;
+import dev.muster.keeper.unit.lifecycle.UnitProcess;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The progress of one replacement, from its announcement to its outcome. {@link UnitProcesses} takes the steps. No I/O; not thread-safe. */
+public final class Replacement {
+    static final int MAX_ATTEMPTS = 3;
+    private static final Duration BACKOFF = Duration.ofSeconds(1);
+
+    // The time that the bundle may delay the end of the old process.
+    private static final Duration BESIDE_SUCCESSOR = Duration.ofMinutes(6);
+    private static final Duration HUNG_BESIDE_SUCCESSOR = Duration.ofMinutes(1);
+    private static final Duration ALONE = Duration.ofMinutes(1);
+    public static final Duration HUNG_ALONE = Duration.ofSeconds(15);
+
+    /**
+     * The form in the unit's file.
+     *
+     * @param incident null for a deployment
+     * @param old identifies the process that is replaced
+     * @param diagnosis what its bundle shows; null until that is written
+     */
+    public record Stored(
+            @Nullable MemoryIncident incident,
+            ProcessRecord old,
+            boolean overlaps,
+            int failedAttempts,
+            @Nullable String diagnosis) {}
+
+    private ReplacementCause cause;
+    private final UnitProcess old;
+    private final boolean overlaps;
+    private int failedAttempts;
+    private Instant nextStep = Instant.MIN;
+    private boolean isDiagnosing;
+    private @Nullable String diagnosis;
+
+    private @Nullable String failure;
+
+    public Replacement(ReplacementCause cause, UnitProcess old, boolean overlaps) {
+        this.cause = cause;
+        this.old = old;
+        this.overlaps = overlaps;
+    }
+
+    public Replacement(Stored stored, ReplacementCause cause, UnitProcess old) {
+        this(cause, old, stored.overlaps());
+        failedAttempts = stored.failedAttempts();
+        diagnosis = stored.diagnosis();
+    }
+
+    public Stored toRecord() {
+        return new Stored(incident().orElse(null),
+                new ProcessRecord(old.start(), old.slot(), old.id().orElse(null), Map.of(), "", null),
+                overlaps,
+                failedAttempts,
+                diagnosis);
+    }
+
+    public boolean isDeployment() {
+        return cause instanceof ReplacementCause.NewManifest;
+    }
+
+    public Optional<MemoryIncident> incident() {
+        return cause instanceof MemoryIncident incident ? Optional.of(incident) : Optional.empty();
+    }
+
+    /** The old process has had a further memory error. */
+    public void errorFollowed(MemoryError error) {
+        if (cause instanceof MemoryIncident incident) {
+ cause = incident.followedBy(error);
+        }
+    }
+
+    /** The manifest that a deployment brings. */
+    Optional<Manifest> target() {
+        return cause instanceof ReplacementCause.NewManifest deployed ? Optional.of(deployed.target()) : Optional.empty();
+    }
+
+    public Optional<String> failure() {
+        return Optional.ofNullable(failure);
+    }
+
+    void failed(String reason) {
+        failure = reason;
+    }
+
+    public UnitProcess old() {
+        return old;
+    }
+
+    /** Whether the successor starts beside the old process. */
+    public boolean overlaps() {
+        return overlaps;
+    }
+
+    /** Whether a successor may be started, or switched to. */
+    boolean isDue(Instant now) {
+        return !now.isBefore(nextStep);
+    }
+
+    void retrySoon(Instant now) {
+        nextStep = now.plus(BACKOFF);
+    }
+
+    /** Counts a successor that has failed, and begins the backoff. */
+    void attemptFailed(Instant now) {
+        nextStep = now.plus(BACKOFF.multipliedBy(1L << failedAttempts));
+        failedAttempts++;
+    }
+
+    boolean hasAttemptsLeft() {
+        return failedAttempts < MAX_ATTEMPTS;
+    }
+
+    /** Whether the old process gets no more calls, and its bundle has not been ordered. */
+    boolean isDiagnosisDue(Instant now) {
+        return !isDiagnosing && diagnosis == null && old.isDrained(now);
+    }
+
+    /** Keeps the old process alive for its bundle. */
+    void beginDiagnosis(Instant now) {
+        isDiagnosing = true;
+        Duration ifHung = overlaps ? HUNG_BESIDE_SUCCESSOR : HUNG_ALONE;
+        Duration ifDrained = overlaps ? BESIDE_SUCCESSOR : ALONE;
+        old.delay().keepUntil(now.plus(old.phase() == Phase.HUNG ? ifHung : ifDrained));
+    }
+
+    /** The bundle is written, as far as possible. */
+    void diagnosed(String summary) {
+        diagnosis = summary;
+    }
+
+    Optional<String> diagnosis() {
+        return Optional.ofNullable(diagnosis);
+    }
+}

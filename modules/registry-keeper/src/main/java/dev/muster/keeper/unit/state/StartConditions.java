@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit.state;
+
+import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.unit.deployment.Deployment;
+import dev.muster.keeper.unit.deployment.Deployments;
+import dev.muster.keeper.unit.lifecycle.Preparation;
+import dev.muster.keeper.unit.lifecycle.RestartPolicy;
+import dev.muster.keeper.unit.lifecycle.UnitManifests;
+import dev.muster.keeper.unit.replacement.Replacement;
+import dev.muster.keeper.unit.replacement.UnitProcesses;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** What has to hold before a unit without a process starts the next one. No I/O; not thread-safe. */
+public final class StartConditions {
+    private static final Duration MAX_ROUTES_WAIT = Duration.ofSeconds(10);
+
+    private final UnitManifests manifests;
+    private final UnitProcesses processes;
+    private final RestartPolicy restarts;
+    private final Deployments deployments;
+    private Optional<Preparation> preparation = Optional.empty();
+    private Predicate<Manifest> hasRouteFiles = manifest -> true;
+
+    StartConditions(UnitManifests manifests, UnitProcesses processes, RestartPolicy restarts, Deployments deployments) {
+        this.manifests = manifests;
+        this.processes = processes;
+        this.restarts = restarts;
+        this.deployments = deployments;
+    }
+
+    /** The command {@code before} that should be running. */
+    public Optional<Preparation> preparation() {
+        return deployments.running().isPresent() ? deployments.running().flatMap(Deployment::preparation) : preparation;
+    }
+
+    void cancelPreparation() {
+        preparation = Optional.empty();
+    }
+
+    /** A proxy may be unable to start without its route files, and a deployment tries only once. */
+    public void requireRouteFiles(Predicate<Manifest> exist) {
+        hasRouteFiles = exist;
+    }
+
+    /** Orders the command {@code before} of a start that is due, or evaluates its result. A deployment runs its own command. */
+    void tick(boolean isDue, Instant now) {
+        if (deployments.running().isPresent()) {
+            cancelPreparation();
+        } else if (isDue && !processes.areStartsBlocked()) {
+            prepare(now);
+        }
+    }
+
+    /** Whether the process starts now. {@code isDue} is the answer of the restart policy and of the dependencies. */
+    boolean areMet(boolean isDue, Instant now) {
+        if (processes.areStartsBlocked()) {
+ return false;
+ }
+if (!deployments.isChangingProcesses()) {
+            return isDue && manifests.isPrepared();
+        }
+        boolean isTarget = processes.replacement().filter(Replacement::isDeployment).isPresent();
+        return (isTarget || manifests.isPrepared())
+                && (hasRouteFiles.test(processes.nextManifest())
+                        || now.isAfter(processes.current().since().plus(MAX_ROUTES_WAIT)));
+    }
+
+    private void prepare(Instant now) {
+        Optional<Preparation> finished = preparation.filter(Preparation::isOver);
+        if (finished.isPresent()) {
+            cancelPreparation();
+            finished.get()
+                    .failure()
+                    .ifPresentOrElse(
+                            reason -> restarts.schedule(reason, processes.nextStart(), false, now),
+                            () -> manifests.prepared(finished.get().manifest()));
+        } else if (manifests.isPrepared()) {
+            cancelPreparation();
+        } else if (preparation.isEmpty()) {
+            preparation = Optional.of(new Preparation(manifests.inForce()));
+        }
+    }
+}
