@@ -186,6 +186,9 @@ final class ManifestReader {
                 routes(top),
                 source);
         top.reportUnknownKeys();
+ if (manifest.restart().recycle() && pidFile.isPresent()) {
+ top.addProblem("restart", "recycle with pid-file (expected: a program in the foreground, whose exit code the keeper gets)");
+ }
         if ((manifest.check().isEmpty() || !manifest.canReload())
                 && manifest.routes().stream().anyMatch(route -> route.template().isEmpty())) {
             top.addProblem(

@@ -136,7 +136,8 @@ final class UnitKeeper implements Unit {
 
     @Override
     public boolean isReadyOrEnded() {
-        return isReady() || machine.summary().gaveUp() || machine.state() == UnitState.STOPPED;
+        boolean hasNoBudget = machine.summary().gaveUp() || (machine.hasFailedToLaunch() && manifest().restart().budget() == 0);
+ return isReady() || hasNoBudget || machine.state() == UnitState.STOPPED;
     }
 
     @Override

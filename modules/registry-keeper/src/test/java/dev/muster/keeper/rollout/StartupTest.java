@@ -45,6 +45,19 @@ final class StartupTest {
     }
 
     @Test
+    void migrationWithoutABudgetIsRetriedAndBlocksNoOtherUnit() throws IOException {
+        host.delete("secrets");
+        host.define("b", "argv: [/bin/sleep, 900]", "after: [a]");
+        start("restart: {budget: 0}\nbefore: [/bin/true]");
+        host.run(3);
+        assertThat(host.programsOf("b")).hasSize(1);
+        host.write("secrets", "PASSWORD=example");
+        host.run(35);
+
+        assertThat(versions()).containsExactly("v1");
+    }
+
+    @Test
     void applyDoesNotWaitForTheNextRetry() throws IOException {
         host.delete("secrets");
         start("restart: {backoff: 1h, most: 1h}");

@@ -8,6 +8,7 @@ import java.util.Optional;
 public final class Preparation {
     private final Manifest manifest;
     private boolean isOver;
+ private boolean hasRun = true;
     private Optional<String> failure = Optional.empty();
 
     public Preparation(Manifest manifest) {
@@ -27,7 +28,17 @@ public final class Preparation {
         failure = Optional.of("the command before failed: " + reason);
     }
 
-    public boolean isOver() {
+    /** The host lacks something that the command needs. */
+ public void launchFailed(String reason) {
+ hasRun = false;
+ failed(reason);
+ }
+
+ public boolean hasRun() {
+ return hasRun;
+ }
+
+ public boolean isOver() {
         return isOver;
     }
 

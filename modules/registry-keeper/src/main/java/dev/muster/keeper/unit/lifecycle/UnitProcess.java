@@ -71,6 +71,9 @@ public final class UnitProcess {
     /** Since when the recycled predecessors of this process have been ready; null if it has none, or has been unready since. */
     private @Nullable Instant recycledSince;
 
+ /** When the first process of this series of cycles became ready. */
+ private @Nullable Instant firstReady;
+
     private @Nullable String variables;
     private ReportedFaults reported;
 
@@ -159,7 +162,11 @@ public final class UnitProcess {
 
     /** Whether this exit would be that of a worker which has done its share, and expects to be started again. */
     public boolean completesCycle(Exit exit, Instant now) {
-        return isServing() && exit.equals(new Exit(Exit.Cause.EXIT, 0)) && !now.isBefore(createdAt.plus(MIN_CYCLE));
+        if (exit.equals(Exit.UNKNOWN)) {
+ // The process was adopted. If it has crashed, its successor will show that.
+ return isServing() && manifest.restart().recycle() && manifest.pidFile().isEmpty();
+ }
+ return isServing() && exit.equals(new Exit(Exit.Cause.EXIT, 0)) && !now.isBefore(createdAt.plus(MIN_CYCLE));
     }
 
     /** Whether the process has exited after a cycle. */
@@ -391,6 +398,7 @@ public final class UnitProcess {
         boolean changes = ready ? phase == Phase.STARTING || phase == Phase.UNREADY : phase == Phase.READY;
         if (changes) {
             wasReady = true;
+ firstReady = Objects.requireNonNullElse(firstReady, now);
             enter(ready ? Phase.READY : Phase.UNREADY, now);
         }
     }
@@ -486,7 +494,7 @@ public final class UnitProcess {
 
     /** The process has exited as planned; see {@link #completesCycle}. */
     public void recycled(Instant now) {
-        Instant ready = phase == Phase.READY ? readySince() : now;
+        Instant ready = Objects.requireNonNullElse(firstReady, createdAt);
         enter(Phase.DOWN, now);
         recycledSince = ready;
     }
@@ -494,6 +502,7 @@ public final class UnitProcess {
     /** Continues the time of readiness and the registration of a recycled process. */
     public void continueCycle(UnitProcess last) {
         recycledSince = last.recycledSince;
+ firstReady = last.recycledSince;
         inheritClaim(last);
     }
 

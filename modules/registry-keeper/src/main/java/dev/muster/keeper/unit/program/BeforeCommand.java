@@ -92,7 +92,7 @@ public final class BeforeCommand {
             try {
                 child = start.start(preparation.manifest(), marker);
             } catch (IOException e) {
-                preparation.failed(String.valueOf(e.getMessage()));
+                preparation.launchFailed(String.valueOf(e.getMessage()));
             }
         }
     }

@@ -97,7 +97,11 @@ Map<Long, ProcessId> sessions = new TreeMap<>();
     }
 
     private Stream<ProcessId> findMarked(Manifest manifest, long firstUnknown) {
-        String mark = Launcher.MARK_VARIABLE + "=" + context.markerPrefix(manifest.unit());
+        if (manifest.keepsDetached()) {
+ // The jobs of an earlier unit with this name can have any number.
+ return Stream.empty();
+ }
+ String mark = Launcher.MARK_VARIABLE + "=" + context.markerPrefix(manifest.unit());
         Pattern ofAStart = Pattern.compile(Pattern.quote(mark) + "[0-9]{1,18}");
         return context.processes()
                 .findWithVariable(line -> ofAStart.matcher(line).matches() && Long.parseLong(line.substring(mark.length())) >= firstUnknown)

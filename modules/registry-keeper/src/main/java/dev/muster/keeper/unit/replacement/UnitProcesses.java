@@ -333,13 +333,14 @@ fail("the new instance ended soon after it served; "
         }
     }
 
-    /** A process has exited after a cycle. If it was the successor, it has worked, and the old process need not wait for its trial. */
+    /** A process has exited after a cycle. A successor that had the calls is started again at once, while the old process drains. */
     public void recycled(UnitProcess process, Instant now) {
         process.recycled(now);
-        if (process == successor && replacement != null && replacement.isDeployment()) {
-            current.delay().release();
-        }
-        if (successor != null) {
+        if (process == successor && !process.isStandby()) {
+            UnitProcess next = launch(nextStart(), process.slot(), process.ports(), now);
+            next.continueCycle(process);
+            successor = next;
+        } else if (successor != null) {
             remove(process);
         }
     }

@@ -69,14 +69,23 @@ if (!deployments.isChangingProcesses()) {
                         || now.isAfter(processes.current().since().plus(MAX_ROUTES_WAIT)));
     }
 
-    private void prepare(Instant now) {
+    private void retry(Preparation failed, String reason, Instant now) {
+ if (failed.hasRun()) {
+ restarts.launched();
+ restarts.schedule(reason, processes.nextStart(), false, now);
+ } else {
+ restarts.launchFailed(reason, processes.nextStart(), now);
+ }
+ }
+
+ private void prepare(Instant now) {
         Optional<Preparation> finished = preparation.filter(Preparation::isOver);
         if (finished.isPresent()) {
             cancelPreparation();
             finished.get()
                     .failure()
                     .ifPresentOrElse(
-                            reason -> restarts.schedule(reason, processes.nextStart(), false, now),
+                            reason -> retry(finished.get(), reason, now),
                             () -> manifests.prepared(finished.get().manifest()));
         } else if (manifests.isPrepared()) {
             cancelPreparation();

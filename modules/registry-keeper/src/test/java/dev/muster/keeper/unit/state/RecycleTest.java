@@ -2,9 +2,12 @@
 package dev.muster.keeper.unit.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.muster.keeper.incident.Incident;
+import dev.muster.keeper.manifest.ManifestParser;
 import dev.muster.keeper.process.Exit;
+import dev.muster.keeper.unit.lifecycle.Action;
 import dev.muster.keeper.unit.lifecycle.UnitProcess;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,6 +67,49 @@ final class RecycleTest {
         host.assertSettled();
         assertThat(host.listed.version()).isEqualTo("v2");
         assertThat(host.journal).extracting(Incident::type).containsExactly("DEPLOYMENT_STARTED", "DEPLOYMENT_SUCCEEDED");
+    }
+
+    @Test
+    void recycledSuccessorDoesNotWaitForTheDrain() {
+        String keys = RECYCLE + "\nready: {tcp: 'h:${port.http}'}\ndrain: 60s";
+        host = new SimulatedHost(1, worker("v1", keys));
+        host.run(6);
+        host.deploy(false, worker("v2", keys));
+        work(9, 5);
+
+        assertThat(host.listed).isEqualTo(new SimulatedHost.Listed(3, "v2", Action.Step.LIST_UP));
+    }
+
+    @Test
+    void deploymentEndsIfEachWorkerClosesItsPortBeforeItsExit() {
+        String keys = RECYCLE + "\nready: {tcp: 'h:1'}\ntrial: 10s";
+        host = new SimulatedHost(1, worker("v1", keys));
+        host.run(5);
+        host.deploy(false, worker("v2", keys));
+        host.run(5);
+        for (int cycle = 0; cycle < 5; cycle++) {
+            host.run(5);
+            host.machine.readinessProbed(host.machine.serving(), false, host.now);
+            host.exit(host.machine.serving(), DONE);
+        }
+
+        assertThat(host.journal).extracting(Incident::type).endsWith("DEPLOYMENT_SUCCEEDED");
+    }
+
+    @Test
+    void adoptedWorkerIsRecycledAlthoughItsExitCodeIsUnknown() {
+        host = new SimulatedHost(1, worker("v1", "restart: {recycle: true, budget: 0}"));
+        host.run(5);
+        host.startKeeper();
+        host.exit(host.machine.serving(), Exit.UNKNOWN);
+        host.run(1);
+
+        assertThat(host.serves()).isTrue();
+    }
+
+    @Test
+    void daemonCannotBeRecycled() {
+        assertThatThrownBy(() -> ManifestParser.parse(worker("v1", RECYCLE, "pid-file: /run/worker.pid"))).hasMessageContaining("foreground");
     }
 
     @Test
