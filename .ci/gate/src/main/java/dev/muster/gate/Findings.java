@@ -83,9 +83,10 @@ final class Findings {
 
     /** The verdict of a checker and the test of a guarantee are never repeated: a lost write that shows once is a lost write. */
     private boolean mayBeRepeated(ClassResult failed) {
-        return !failed.hasVerdict() && guarantees.values().stream()
-                .flatMap(Set::stream)
-                .noneMatch(test -> test.startsWith(failed.simpleName() + "#"));
+        return !failed.hasVerdict()
+                && guarantees.values().stream()
+                        .flatMap(Set::stream)
+                        .noneMatch(test -> test.startsWith(failed.simpleName() + "#"));
     }
 
     private boolean passesAlone(ClassResult failed, Function<ClassResult, List<ClassResult>> repeat) {

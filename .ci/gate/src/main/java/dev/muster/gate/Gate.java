@@ -75,7 +75,8 @@ public final class Gate {
         Path lock = Files.createDirectories(TARGET).resolve("lock");
         try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             if (channel.tryLock() == null) {
-                throw new IllegalArgumentException("another .ci/run uses this checkout; wait for it, or use another clone");
+                throw new IllegalArgumentException(
+                        "another .ci/run uses this checkout; wait for it, or use another clone");
             }
             return new Gate(selection).run();
         }
@@ -107,7 +108,9 @@ public final class Gate {
 
     private void runSteps() throws IOException {
         boolean whole = selection.isGate() || selection.isRelease();
-        List<Path> reports = CHECKOUT.modules().stream().map(module -> Path.of(module, "target", "surefire-reports")).toList();
+        List<Path> reports = CHECKOUT.modules().stream()
+                .map(module -> Path.of(module, "target", "surefire-reports"))
+                .toList();
         progress.recall(reports);
         reports.forEach(Shell::delete);
         Process installation = plain.start(

@@ -45,7 +45,8 @@ final class Progress {
         if (Files.exists(file)) {
             Stream.concat(written.stream(), Stream.of(directory))
                     .flatMap(place -> Checkout.filesBelow(place, "TEST-.*\\.xml").stream())
-                    .filter(report -> report.toFile().lastModified() > file.toFile().lastModified())
+                    .filter(report ->
+                            report.toFile().lastModified() > file.toFile().lastModified())
                     .forEach(this::recallReport);
             save();
         }

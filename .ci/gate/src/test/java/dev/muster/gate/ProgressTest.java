@@ -60,7 +60,10 @@ final class ProgressTest {
                 """);
         run().recall(List.of(directory));
 
-        assertThat(run("first", "second").findings.all(Findings.Kind.FAILED)).singleElement().asString().endsWith("a lost write");
+        assertThat(run("first", "second").findings.all(Findings.Kind.FAILED))
+                .singleElement()
+                .asString()
+                .endsWith("a lost write");
     }
 
     private Progress run(String... steps) throws IOException {

@@ -103,7 +103,8 @@ final class ProbedUnitsTest {
         Child keeper = host.keeper(cluster);
         eventually("the route has the unit", this::isRouted);
         status = NO_ANSWER;
-        eventually("it is down", () -> cluster.client().lookup(service).instances().isEmpty());
+        eventually(
+                "it is down", () -> cluster.client().lookup(service).instances().isEmpty());
         staysRouted();
         return keeper;
     }
@@ -135,7 +136,8 @@ final class ProbedUnitsTest {
     }
 
     private void manifest(String program, String headers) {
-        host.manifest("app", """
+        host.manifest(
+                "app", """
                 %s
                 register: {service: %s, endpoints: {http: {host: 127.0.0.1, port: 1001}}}
                 ready: {http: 'http://127.0.0.1:%d/', headers: {%s}}

@@ -51,15 +51,20 @@ public final class PackageRules {
 
     /** Each package below the root uses few of the others. The root composes them, and may use all. Each of {@code groups} counts as one with its subpackages. */
     public static ArchRule useFewOthersBelow(String root, String... groups) {
-        Function<JavaPackage, String> groupOf = each -> Stream.of(groups).filter(group -> each.getName().startsWith(group + ".")).findFirst().orElse(each.getName());
- DescribedPredicate<JavaPackage> below = DescribedPredicate.describe(
+        Function<JavaPackage, String> groupOf = each -> Stream.of(groups)
+                .filter(group -> each.getName().startsWith(group + "."))
+                .findFirst()
+                .orElse(each.getName());
+        DescribedPredicate<JavaPackage> below = DescribedPredicate.describe(
                 "are below " + root, each -> each.getName().startsWith(root + "."));
         return all(PACKAGES).that(below).should(new ArchCondition<>("use at most " + MAX_USED_PACKAGES + " others") {
             @Override
             public void check(JavaPackage each, ConditionEvents events) {
                 List<String> used = each.getPackageDependenciesFromThisPackage().stream()
                         .filter(below)
-                        .map(groupOf).filter(name -> !name.equals(groupOf.apply(each))).distinct()
+                        .map(groupOf)
+                        .filter(name -> !name.equals(groupOf.apply(each)))
+                        .distinct()
                         .sorted()
                         .toList();
                 if (used.size() > MAX_USED_PACKAGES) {

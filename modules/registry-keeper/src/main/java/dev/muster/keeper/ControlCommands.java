@@ -158,8 +158,9 @@ final class ControlCommands {
                         Optional.of(own).filter(note -> !note.isEmpty()),
                         unit.storageProblem(),
                         units.fileProblem(unit.manifest().name())
-                                .map(problem -> "it keeps its last good manifest, because its file was invalid when the keeper "
-                                        + "started (correct it, and run 'muster keeper apply'): " + problem))
+                                .map(problem ->
+                                        "it keeps its last good manifest, because its file was invalid when the keeper "
+                                                + "started (correct it, and run 'muster keeper apply'): " + problem))
                 .flatMap(Optional::stream)
                 .collect(Collectors.joining("; "));
     }
@@ -211,7 +212,9 @@ final class ControlCommands {
         unit.stop();
         JsonObject answer = message(unit.unit() + " is stopped, and stays so");
         answer.addProperty("longestMillis", unit.maxStopTime().toMillis());
-        unit.storageProblem().ifPresent(problem -> answer.addProperty("remark", "the next keeper may start " + unit.unit() + " again: " + problem));
+        unit.storageProblem()
+                .ifPresent(problem -> answer.addProperty(
+                        "remark", "the next keeper may start " + unit.unit() + " again: " + problem));
         return answer;
     }
 
@@ -244,8 +247,8 @@ final class ControlCommands {
             JsonObject answer = new JsonObject();
             try {
                 secrets.addAll(SecretVariables.valuesOf(EnvironmentFile.read(unit.map(Unit::manifest)
-                                .orElseGet(() -> units.lastManifest(name))
-                                .launch())));
+                        .orElseGet(() -> units.lastManifest(name))
+                        .launch())));
             } catch (IOException e) {
                 answer.addProperty(
                         "remark", "the log may show values of a file that cannot be read: " + e.getMessage());

@@ -86,7 +86,7 @@ final class Keeper implements AutoCloseable {
         LogGuard guard = new LogGuard(config.data().resolve("log-links"), LogRotation.MAX_BYTES);
         logs = new LogRotation(config.data(), guard);
         journal = IncidentJournal.open(config.data());
-        
+
         UnfinishedIncidents.settle(journal, config.data().resolve("units"));
         MusterClient client = config.endpoints().isEmpty() ? null : connect(config);
         uploader = client == null ? null : new IncidentUploader(journal, client);
@@ -95,10 +95,10 @@ final class Keeper implements AutoCloseable {
                 ? null
                 : new UnitRegistrations(client, KeeperRegistration.key(config.host()), new RegistrationListener());
         KeeperContext context = context(config, guard);
-        
+
         KeeperContext.RegistryAccess access = registryAccess(registrations, client);
         units = new HostUnits(context, access, config.host());
- Startup startup = new Startup(config.manifests(), config.host(), units, context);
+        Startup startup = new Startup(config.manifests(), config.host(), units, context);
         operations = new Operations(units, startup, this::leaveRegistry);
         CompletableFuture.runAsync(
                         () -> {

@@ -138,7 +138,8 @@ final class ManifestView {
         json.add(
                 kind(probe.target()),
                 JSON.toJsonTree(probe.target() instanceof Target.Exec exec ? exec.argv() : text(probe.target())));
-        if (probe.target() instanceof Target.Http http && !http.headers().names().isEmpty()) {
+        if (probe.target() instanceof Target.Http http
+                && !http.headers().names().isEmpty()) {
             json.add("headerNames", JSON.toJsonTree(http.headers().names()));
         }
         json.addProperty("everyMillis", probe.every().toMillis());

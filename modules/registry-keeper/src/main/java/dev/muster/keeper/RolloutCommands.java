@@ -124,10 +124,7 @@ final class RolloutCommands {
                     var unused = Account.named(manifest.launch().user().get()).commandPrefix();
                 }
                 targets.add(new Target(
-                        manifest,
-                        EnvironmentFile.digest(
-                                EnvironmentFile.read(manifest.launch())),
-                        isAlwaysReplaced));
+                        manifest, EnvironmentFile.digest(EnvironmentFile.read(manifest.launch())), isAlwaysReplaced));
             } catch (IOException e) {
                 problems.add(e.getMessage() + place);
             }

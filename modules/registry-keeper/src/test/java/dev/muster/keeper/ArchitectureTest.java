@@ -43,7 +43,8 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule decisionsAreFreeOfIo = noClasses()
             .that()
-            .resideInAnyPackage("..unit.state", "..unit.deployment", "..unit.healing", "..unit.replacement", "..unit.lifecycle")
+            .resideInAnyPackage(
+                    "..unit.state", "..unit.deployment", "..unit.healing", "..unit.replacement", "..unit.lifecycle")
             .should()
             .dependOnClassesThat()
             .haveNameMatching(
@@ -67,7 +68,8 @@ final class ArchitectureTest {
 
     /** The package {@code keeper} composes a keeper. */
     @ArchTest
-    static final ArchRule otherPackagesUseFewOthers = PackageRules.useFewOthersBelow("dev.muster.keeper", "dev.muster.keeper.unit");
+    static final ArchRule otherPackagesUseFewOthers =
+            PackageRules.useFewOthersBelow("dev.muster.keeper", "dev.muster.keeper.unit");
 
     @ArchTest
     static final ArchRule packagesAreNullMarked = PackageRules.areNullMarked();

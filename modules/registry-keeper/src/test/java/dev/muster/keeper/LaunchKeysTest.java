@@ -96,10 +96,13 @@ final class LaunchKeysTest {
             host.command("stop", "a");
             host.awaitPhase("a", "down");
             Path file = host.manifests().resolve("a.yaml");
- Files.delete(file);
- assertThat(host.rollOut("{'do': 'apply', 'prune': true}")).isEmpty();
- host.unit("a", "argv: [/bin/sleep, 1000]", "keep-detached: true");
- host.stop(); host.start(); host.awaitReady("a"); assertThat(TestHost.isAlive(job)).isTrue();
+            Files.delete(file);
+            assertThat(host.rollOut("{'do': 'apply', 'prune': true}")).isEmpty();
+            host.unit("a", "argv: [/bin/sleep, 1000]", "keep-detached: true");
+            host.stop();
+            host.start();
+            host.awaitReady("a");
+            assertThat(TestHost.isAlive(job)).isTrue();
             assertThat(host.incidents("a")).isEmpty();
         } finally {
             ProcessHandle.of(job).ifPresent(ProcessHandle::destroyForcibly);

@@ -459,8 +459,12 @@ final class UnitKeeperTest {
 
         assertThat(host.names()).containsExactly("orders");
         assertThat(host.awaitReady("orders")).isEqualTo(pid);
-        assertThat(host.command("{'do': 'stop', 'unit': 'orders'}").get("remark").getAsString()).contains("may start orders again");
-        assertThat(host.status("orders").get("note").getAsString()).contains("cannot be written", "last good manifest", "argw");
+        assertThat(host.command("{'do': 'stop', 'unit': 'orders'}")
+                        .get("remark")
+                        .getAsString())
+                .contains("may start orders again");
+        assertThat(host.status("orders").get("note").getAsString())
+                .contains("cannot be written", "last good manifest", "argw");
     }
 
     @Test

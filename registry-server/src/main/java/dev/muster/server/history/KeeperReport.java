@@ -79,8 +79,8 @@ public record KeeperReport(ExplanationReason reason, String text) {
                     MEMORY_ERROR_WITH_RESTART_AFTER,
                     MEMORY_ERROR_WITHOUT_RESTART,
                     MEMORY_DIAGNOSED,
- MANIFEST_INVALID,
- UNRECORDED_PROCESS,
+                    MANIFEST_INVALID,
+                    UNRECORDED_PROCESS,
                     ROUTES_KEPT_BACK -> Effect.KEEPS_REPORT;
         };
     }

@@ -52,8 +52,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     public void channelActive(ChannelHandlerContext context) {
         Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        headers.putAll(Map.of(
-                "Host", request.authority(), "User-Agent", request.userAgent(), "Accept", "*/*"));
+        headers.putAll(Map.of("Host", request.authority(), "User-Agent", request.userAgent(), "Accept", "*/*"));
         headers.putAll(request.headers());
         StringBuilder head = new StringBuilder("GET " + request.resource() + " HTTP/1.1\r\n");
         for (String name : List.of("Host", "User-Agent")) {

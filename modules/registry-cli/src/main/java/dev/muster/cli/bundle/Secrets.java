@@ -52,8 +52,7 @@ final class Secrets {
     private static final Pattern REFUSED_COMMAND =
             Pattern.compile("(?m)^[^\\r\\n]*(?= \\(expected: (?:the absolute path of a |\\[/path/to/)program)");
 
-    private static final Pattern ARGUMENTS =
-            Pattern.compile("(\\b(?:argv|before|stop|reload|check|exec): \\S++) .*+");
+    private static final Pattern ARGUMENTS = Pattern.compile("(\\b(?:argv|before|stop|reload|check|exec): \\S++) .*+");
 
     private Secrets() {}
 

@@ -41,7 +41,10 @@ record KeeperCheck(Installation.Keeper keeper) implements DoctorCheck {
             growth(unit, name).ifPresent(findings::add);
             String note = UnitView.text(unit, "note");
             if (UnitView.text(unit, "unsaved").equals("true")) {
-                findings.add(Finding.warning(SUBJECT, "the unit " + name + " of the keeper: " + note, "free or repair the disk of the keeper's data directory"));
+                findings.add(Finding.warning(
+                        SUBJECT,
+                        "the unit " + name + " of the keeper: " + note,
+                        "free or repair the disk of the keeper's data directory"));
             } else if (!note.isEmpty() && !UnitView.text(unit, "wanted").equals("false")) {
                 findings.add(Finding.warning(
                         SUBJECT,

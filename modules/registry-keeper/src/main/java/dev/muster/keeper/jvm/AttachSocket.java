@@ -84,7 +84,8 @@ final class AttachSocket {
         if (!UserIds.hasFewerRights(process.pid())) {
             return;
         }
-        UserPrincipal peer = channel.getOption(ExtendedSocketOptions.SO_PEERCRED).user();
+        UserPrincipal peer =
+                channel.getOption(ExtendedSocketOptions.SO_PEERCRED).user();
         try {
             if (!peer.equals(Files.getOwner(proc))) {
                 throw new AttachException(

@@ -49,7 +49,8 @@ public final class CounterFile implements Closeable {
                 return Optional.empty();
             }
             int size = (int) Math.min(MAX_BYTES, Files.size(JvmFiles.path(process, "root" + file.get())));
-            return Optional.of(new CounterFile(ForeignFiles.seenBy(process.pid()).open(file.get()), size));
+            return Optional.of(
+                    new CounterFile(ForeignFiles.seenBy(process.pid()).open(file.get()), size));
         } catch (IOException | UncheckedIOException | InvalidPathException e) {
             return Optional.empty();
         }

@@ -84,7 +84,8 @@ public final class JvmFiles {
 
     private static boolean hasKey(Path file, Object key) {
         try {
-            return key.equals(Files.readAttributes(file, BasicFileAttributes.class).fileKey());
+            return key.equals(
+                    Files.readAttributes(file, BasicFileAttributes.class).fileKey());
         } catch (IOException closed) {
             return false;
         }

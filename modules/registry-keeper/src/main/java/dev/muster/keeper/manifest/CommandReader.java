@@ -75,7 +75,8 @@ final class CommandReader {
         before.stream()
                 .flatMap(argument -> Template.unknown(argument, Set.of()).stream())
                 .forEach(variable -> top.addProblem(
-                        "before", variable + " (expected: no variable, because no process has ports yet;"
+                        "before",
+                        variable + " (expected: no variable, because no process has ports yet;"
                                 + " write $${NAME} for a literal ${NAME})"));
         return new Manifest.Launch(user, environmentFiles(top, user), before);
     }
@@ -91,8 +92,8 @@ final class CommandReader {
                 top.addProblem(ENVIRONMENT_FILE, name + " (expected: an absolute path)");
             }
         }
-        paths.forEach(
-                path -> files.variablesProblem(path, user).ifPresent(problem -> top.addProblem(ENVIRONMENT_FILE, problem)));
+        paths.forEach(path ->
+                files.variablesProblem(path, user).ifPresent(problem -> top.addProblem(ENVIRONMENT_FILE, problem)));
         return List.copyOf(paths);
     }
 

@@ -77,8 +77,12 @@ public final class EnvironmentFile {
      * file may be in a directory of the application.
      */
     private static EnvironmentFile load(Path file, Optional<String> user) throws IOException {
-        boolean isConfined = UserIds.keeperIsRoot() && user.filter(name -> !name.equals("root") && !name.equals("0")).isPresent() && Files.exists(file);
-        Optional<String> distrust = isConfined ? FilePermissionCheck.ofFileAlone(file, UserIds.ROOT) : FilePermissionCheck.problem(file);
+        boolean isConfined = UserIds.keeperIsRoot()
+                && user.filter(name -> !name.equals("root") && !name.equals("0"))
+                        .isPresent()
+                && Files.exists(file);
+        Optional<String> distrust =
+                isConfined ? FilePermissionCheck.ofFileAlone(file, UserIds.ROOT) : FilePermissionCheck.problem(file);
         if (distrust.isPresent()) {
             throw new IOException(distrust.get());
         }

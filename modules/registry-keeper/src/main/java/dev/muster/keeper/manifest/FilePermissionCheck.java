@@ -53,7 +53,7 @@ public final class FilePermissionCheck {
     }
 
     private static Optional<String> ofWholePath(Path path, int user) throws IOException {
-return user == UserIds.ROOT
+        return user == UserIds.ROOT
                 ? ResolvedPath.withContent(path)
                         .controlByOthers()
                         .map(reason -> path + ": " + reason

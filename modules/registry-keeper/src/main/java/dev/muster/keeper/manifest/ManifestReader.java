@@ -186,9 +186,11 @@ final class ManifestReader {
                 routes(top),
                 source);
         top.reportUnknownKeys();
- if (manifest.restart().recycle() && pidFile.isPresent()) {
- top.addProblem("restart", "recycle with pid-file (expected: a program in the foreground, whose exit code the keeper gets)");
- }
+        if (manifest.restart().recycle() && pidFile.isPresent()) {
+            top.addProblem(
+                    "restart",
+                    "recycle with pid-file (expected: a program in the foreground, whose exit code the keeper gets)");
+        }
         if ((manifest.check().isEmpty() || !manifest.canReload())
                 && manifest.routes().stream().anyMatch(route -> route.template().isEmpty())) {
             top.addProblem(
@@ -326,7 +328,8 @@ final class ManifestReader {
     // ---- policies -------------------------------------------------------------------------------------------------
 
     private static Restart restart(Section top) {
-        Restart defaultValue = new Restart(Duration.ofSeconds(1), Duration.ofSeconds(30), 5, Duration.ofMinutes(1), false);
+        Restart defaultValue =
+                new Restart(Duration.ofSeconds(1), Duration.ofSeconds(30), 5, Duration.ofMinutes(1), false);
         return top.section("restart")
                 .map(section -> {
                     Restart restart = new Restart(
@@ -343,7 +346,7 @@ final class ManifestReader {
                                     "window",
                                     defaultValue.window(),
                                     Values.duration(Duration.ofSeconds(1), NameRules.DAY)),
- section.get("recycle", defaultValue.recycle(), Values::bool));
+                            section.get("recycle", defaultValue.recycle(), Values::bool));
                     section.reportUnknownKeys();
                     return restart;
                 })

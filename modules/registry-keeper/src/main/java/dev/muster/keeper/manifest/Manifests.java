@@ -94,7 +94,8 @@ public record Manifests(
         Path file = folder.resolve(manifest.name() + ENDING);
         try {
             return Files.size(file) > MAX_FILE_BYTES
-                    || !TextFile.decode(ForeignFiles.HOST.read(file, (int) MAX_FILE_BYTES)).equals(manifest.source().text());
+                    || !TextFile.decode(ForeignFiles.HOST.read(file, (int) MAX_FILE_BYTES))
+                            .equals(manifest.source().text());
         } catch (IOException unreadable) {
             return false;
         }
@@ -132,8 +133,8 @@ public record Manifests(
         return name.endsWith(ENDING) ? name.substring(0, name.length() - ENDING.length()) : name;
     }
 
-    private static List<Manifest> readManifest(String unit, String host, Path file, HostFiles hostFiles, Problems problems)
-            throws ManifestException {
+    private static List<Manifest> readManifest(
+            String unit, String host, Path file, HostFiles hostFiles, Problems problems) throws ManifestException {
         try {
             FilePermissionCheck.problem(file).ifPresent(problems::add);
             FilePermissionCheck.problem(file.toAbsolutePath().resolveSibling(""))

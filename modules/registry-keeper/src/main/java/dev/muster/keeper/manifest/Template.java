@@ -29,7 +29,9 @@ public final class Template {
         return ESCAPE_OR_VARIABLE
                 .matcher(text)
                 .replaceAll(match -> Matcher.quoteReplacement(
-                        isEscape(match) ? "${" : String.valueOf(ports.get(match.group(1).substring(PORT.length())))));
+                        isEscape(match)
+                                ? "${"
+                                : String.valueOf(ports.get(match.group(1).substring(PORT.length())))));
     }
 
     /** Whether the text of a valid manifest names a port or the process id, and so only one process. */

@@ -11,5 +11,6 @@ import java.util.function.Consumer;
 /** Runs probes; see {@link Prober#probe}. */
 @FunctionalInterface
 public interface ProbeRunner {
-    CompletableFuture<ProbeOutcome> probe(Manifest.Target target, Map<String, Integer> ports, Duration timeout, Consumer<ProcessBuilder> setup);
+    CompletableFuture<ProbeOutcome> probe(
+            Manifest.Target target, Map<String, Integer> ports, Duration timeout, Consumer<ProcessBuilder> setup);
 }

@@ -115,7 +115,8 @@ public final class Launcher {
     }
 
     private static void prepend(List<String> wrapper, ProcessBuilder builder) {
-        builder.command(Stream.concat(wrapper.stream(), builder.command().stream()).toList());
+        builder.command(
+                Stream.concat(wrapper.stream(), builder.command().stream()).toList());
     }
 
     /** A wrapper would report a missing program only by an exit code, and the JDK blames the wrapper for the directory. */

@@ -44,7 +44,9 @@ public final class UnitUser {
 
     private static boolean canSignal(int user, ProcessId process) {
         return user == UserIds.ROOT
-                || UserIds.of(process.pid()).filter(ids -> ids.acceptsSignalsOf(user)).isPresent();
+                || UserIds.of(process.pid())
+                        .filter(ids -> ids.acceptsSignalsOf(user))
+                        .isPresent();
     }
 
     private Optional<Integer> lookUp() {

@@ -51,7 +51,9 @@ public final class UserSwitch {
 
     /** Throws if the user could replace files in this directory, which the keeper trusts. */
     public void requireNoControlOf(Path directory) throws IOException {
-        Optional<String> control = (Files.exists(directory) ? ResolvedPath.withContent(directory) : ResolvedPath.of(directory))
+        Optional<String> control = (Files.exists(directory)
+                        ? ResolvedPath.withContent(directory)
+                        : ResolvedPath.of(directory))
                 .controlBy(user);
         if (control.isPresent()) {
             throw new IOException("the unit's user could change the keeper's files in " + directory + ": "
@@ -88,7 +90,8 @@ public final class UserSwitch {
     private List<String> disguise(Map<String, String> variables) {
         Map<String, String> carried = new HashMap<>(variables);
         // A shell cannot set a name such as server.port, and no system library reads one.
-        carried.keySet().removeIf(name -> !envExpands && !SHELL_NAME.matcher(name).matches());
+        carried.keySet()
+                .removeIf(name -> !envExpands && !SHELL_NAME.matcher(name).matches());
         variables.keySet().removeIf(name -> carried.containsKey(name) && !name.equals(Launcher.MARK_VARIABLE));
         List<String> carriers = new ArrayList<>();
         carried.forEach((name, value) -> {

@@ -157,7 +157,8 @@ public final class ResolvedPath {
 
     /** The mode means nothing on a read-only mount, such as a ConfigMap of Kubernetes. */
     private void addWriters(Path path, Entry entry) throws IOException {
-        if (entry.isShared() && (Files.isWritable(path) || !Files.getFileStore(path).isReadOnly())) {
+        if (entry.isShared()
+                && (Files.isWritable(path) || !Files.getFileStore(path).isReadOnly())) {
             add(ANYONE, path + " is writable by its group or by all");
         }
     }

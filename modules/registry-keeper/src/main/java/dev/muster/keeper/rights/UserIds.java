@@ -12,8 +12,9 @@ public record UserIds(int real, int effective, int saved) {
 
     private static final ProcFiles PROC = new ProcFiles(Path.of("/proc"));
     private static final Pattern LINE = Pattern.compile("\\nUid:\\s+([0-9]+)\\s+([0-9]+)\\s+([0-9]+)");
-    private static final boolean KEEPER_IS_ROOT =
-            of(ProcessHandle.current().pid()).filter(own -> own.effective == ROOT).isPresent();
+    private static final boolean KEEPER_IS_ROOT = of(ProcessHandle.current().pid())
+            .filter(own -> own.effective == ROOT)
+            .isPresent();
 
     /** Empty if the process has ended. */
     public static Optional<UserIds> of(long pid) {

@@ -53,7 +53,7 @@ public final class HostUnits implements AutoCloseable {
     private final Set<String> undefined = new HashSet<>();
 
     public HostUnits(KeeperContext context, KeeperContext.RegistryAccess registry, String host) throws IOException {
- this.host = host;
+        this.host = host;
         this.context = context;
         this.registry = registry;
         this.folder = context.data().resolve("units");
@@ -115,7 +115,8 @@ public final class HostUnits implements AutoCloseable {
 
     /** The manifest that a leftover had last. */
     public Manifest lastManifest(String name) {
-        return storedManifest(name).or(() -> RunningManifest.stored(name, UNKNOWN_PROGRAM))
+        return storedManifest(name)
+                .or(() -> RunningManifest.stored(name, UNKNOWN_PROGRAM))
                 .orElseThrow();
     }
 
@@ -160,10 +161,10 @@ public final class HostUnits implements AutoCloseable {
 
     /** Supervises a unit from its state file on. It replaces a unit with the same name. */
     Unit add(Manifest manifest) throws IOException {
- return add(manifest, ManifestOrigin.FILE);
- }
+        return add(manifest, ManifestOrigin.FILE);
+    }
 
- private Unit add(Manifest manifest, ManifestOrigin origin) throws IOException {
+    private Unit add(Manifest manifest, ManifestOrigin origin) throws IOException {
         String name = manifest.unit();
         Unit unit = Unit.resume(manifest, origin, context, registry);
         Optional.ofNullable(units.put(name, unit)).ifPresent(Unit::close);
@@ -195,7 +196,7 @@ public final class HostUnits implements AutoCloseable {
     }
 
     /** A unit that cannot be supervised becomes invalid. */
- Optional<Unit> tryToAdd(Manifest manifest, ManifestOrigin origin) {
+    Optional<Unit> tryToAdd(Manifest manifest, ManifestOrigin origin) {
         try {
             return Optional.of(add(manifest, origin));
         } catch (IOException e) {
@@ -208,7 +209,10 @@ public final class HostUnits implements AutoCloseable {
     Stream<Unit> awaitedBy(Manifest manifest) {
         return manifest.after().isEmpty() && manifest.launch().before().isEmpty()
                 ? Stream.empty()
-                : units.values().stream().filter(unit -> unit.manifest().precedes(manifest) && !unit.isReadyOrEnded() && !awaits(unit.manifest(), manifest));
+                : units.values().stream()
+                        .filter(unit -> unit.manifest().precedes(manifest)
+                                && !unit.isReadyOrEnded()
+                                && !awaits(unit.manifest(), manifest));
     }
 
     /** Stored manifests and files can form a cycle, whose units would wait for each other for ever. */
@@ -216,7 +220,9 @@ public final class HostUnits implements AutoCloseable {
         Set<String> reached = new HashSet<>(waiting.after());
         for (int known = 0; known < reached.size(); ) {
             known = reached.size();
-            List.copyOf(reached).forEach(name -> named(name).forEach(unit -> reached.addAll(unit.manifest().after())));
+            List.copyOf(reached)
+                    .forEach(name -> named(name)
+                            .forEach(unit -> reached.addAll(unit.manifest().after())));
         }
         return !waiting.name().equals(awaited.name()) && reached.contains(awaited.name());
     }

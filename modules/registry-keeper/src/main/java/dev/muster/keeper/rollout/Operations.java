@@ -26,7 +26,7 @@ public final class Operations {
     /** See {@link Shutdown} for {@code leaveRegistry}. */
     public Operations(HostUnits units, Startup startup, Supplier<CompletableFuture<?>> leaveRegistry) {
         this.units = units;
- this.startup = startup;
+        this.startup = startup;
         this.leaveRegistry = leaveRegistry;
     }
 
@@ -87,9 +87,9 @@ public final class Operations {
     public void tick(Instant now) {
         rollouts.values().forEach(rollout -> rollout.tick(now));
         shutdown.ifPresent(Shutdown::tick);
- if (!isShutDown() && !isBusy()) {
- startup.tick(now);
- }
+        if (!isShutDown() && !isBusy()) {
+            startup.tick(now);
+        }
     }
 
     private Stream<UnitDeployer> deployers() {

@@ -57,7 +57,10 @@ public record PlannedChange(String unit, Verb verb, Optional<Target> target, Str
         }
         boolean needsProcess = next.hasProcess()
                 && (target.isAlwaysReplaced()
-                        || hasOtherVariables || unit.deployer().filter(UnitDeployer::hasFailedToLaunch).isPresent()
+                        || hasOtherVariables
+                        || unit.deployer()
+                                .filter(UnitDeployer::hasFailedToLaunch)
+                                .isPresent()
                         || !id(present).equals(id(next))
                         || RunningManifest.isOutdated(present, next));
         if (needsProcess && unit.isWanted()) {

@@ -64,7 +64,6 @@ public final class Rollout {
     private boolean isForced;
     private boolean isCancelled;
     private Instant since;
-    
 
     /** Begins a rollout. No other one, and no deployment, may be running. */
     public Rollout(HostUnits units, Manifests defined, Plan plan, boolean isForced, Instant now) {
@@ -251,10 +250,10 @@ public final class Rollout {
         if (!publication.isPending()) {
             return new Done();
         }
-        return now.isBefore(since.plus(StopGuard.REGISTRY_TIMEOUT)) ? step : done("its new id is not confirmed by " + publication.text());
+        return now.isBefore(since.plus(StopGuard.REGISTRY_TIMEOUT))
+                ? step
+                : done("its new id is not confirmed by " + publication.text());
     }
-
-    
 
     private RolloutStep start(Manifest manifest, Instant now) throws IOException {
         Optional<Unit> awaited = units.awaitedBy(manifest)
@@ -263,7 +262,8 @@ public final class Rollout {
         if (awaited.isPresent()) {
             say("waiting for " + awaited.get().unit());
             return now.isAfter(since.plus(awaited.get().manifest().start()))
-                    ? new Failed("it starts after " + awaited.get().unit() + ", which is not ready") : step;
+                    ? new Failed("it starts after " + awaited.get().unit() + ", which is not ready")
+                    : step;
         }
         Unit unit = units.add(manifest);
         if (manifest.hasProcess()) {
@@ -295,7 +295,8 @@ public final class Rollout {
     }
 
     private RolloutStep remove(Unit unit) {
-        if (unit.isWanted() && remaining.stream().anyMatch(later -> later.target().isPresent())) {
+        if (unit.isWanted()
+                && remaining.stream().anyMatch(later -> later.target().isPresent())) {
             displaced.add(unit.deployer().map(UnitDeployer::deployed).orElse(unit.manifest()));
         }
         say("draining and stopping");
@@ -304,7 +305,8 @@ public final class Rollout {
         return new Removing(unit);
     }
 
-    private RolloutStep guard(Unit unit, Optional<Manifest> next, Instant now, Function<Optional<StopGuard>, RolloutStep> ifAllowed) {
+    private RolloutStep guard(
+            Unit unit, Optional<Manifest> next, Instant now, Function<Optional<StopGuard>, RolloutStep> ifAllowed) {
         if (isForced) {
             return ifAllowed.apply(Optional.empty());
         }
@@ -343,9 +345,12 @@ public final class Rollout {
             deployed.add(unit);
             return done(deployer.progress());
         }
-        return new Failed(deployer.progress(), deployer.quotedLog(), deployer.savedLog()
-                    .map(file -> "its whole log, up to the last MiB: 'muster keeper logs " + unit.unit()
-                            + " --failed', or " + file));
+        return new Failed(
+                deployer.progress(),
+                deployer.quotedLog(),
+                deployer.savedLog()
+                        .map(file -> "its whole log, up to the last MiB: 'muster keeper logs " + unit.unit()
+                                + " --failed', or " + file));
     }
 
     private boolean isBeingRemoved(Unit unit) {

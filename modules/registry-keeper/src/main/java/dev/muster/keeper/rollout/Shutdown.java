@@ -63,16 +63,16 @@ public final class Shutdown {
         List<Unit> candidates = free.isEmpty() ? running : free;
         int rank = candidates.stream().mapToInt(Shutdown::rank).min().orElse(NODE);
         if (rank == NODE) {
- if (left == null) {
- left = leaveRegistry.get();
- }
- if (!left.isDone()) {
- return;
- }
- }
+            if (left == null) {
+                left = leaveRegistry.get();
+            }
+            if (!left.isDone()) {
+                return;
+            }
+        }
         for (Unit unit : candidates) {
             if (rank(unit) == rank && !halted.contains(unit)) {
- halted.add(unit);
+                halted.add(unit);
                 unit.halt();
             }
         }
@@ -80,8 +80,6 @@ public final class Shutdown {
             done.complete(null);
         }
     }
-
-    
 
     private static int rank(Unit unit) {
         if (unit.manifest().isRegistryNode()) {

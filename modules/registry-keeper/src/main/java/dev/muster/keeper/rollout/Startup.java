@@ -105,13 +105,16 @@ public final class Startup {
             units.recover(name).ifPresent(Unit::remove);
         } else if (problem != null) {
             units.fallBack(name, problem);
-        } else if (units.storedManifest(name).isPresent() && parsed.units().stream().anyMatch(file -> file.name().equals(manifest))) {
+        } else if (units.storedManifest(name).isPresent()
+                && parsed.units().stream().anyMatch(file -> file.name().equals(manifest))) {
             // A surplus copy runs until a rollout removes it, because it may be the one that works.
             var unused = units.recover(name);
         } else {
-            units.markInvalid(name, "its manifest is missing, so its running process is not supervised "
-                                + "(restore the manifest and run 'muster keeper apply', or remove the unit "
-                                + "with --prune)");
+            units.markInvalid(
+                    name,
+                    "its manifest is missing, so its running process is not supervised "
+                            + "(restore the manifest and run 'muster keeper apply', or remove the unit "
+                            + "with --prune)");
         }
     }
 
@@ -122,18 +125,25 @@ public final class Startup {
                 .flatMap(name -> units.storedManifest(name).stream())
                 .filter(last -> last.name().equals(file.name()))
                 .toList();
-        return !known.isEmpty() && known.stream().noneMatch(last -> last.source().text().equals(file.source().text()) || UnitFile.withholds(states, last.unit(), file));
+        return !known.isEmpty()
+                && known.stream()
+                        .noneMatch(last ->
+                                last.source().text().equals(file.source().text())
+                                        || UnitFile.withholds(states, last.unit(), file));
     }
 
     /** Whether only an unfinished rollout would have added this copy. */
     private boolean isWithheldCopy(Manifest file) {
         List<String> known = units.leftovers();
-        return !known.contains(file.unit()) && known.stream().anyMatch(other -> other.startsWith(file.name()) && UnitFile.withholds(states, other, file));
+        return !known.contains(file.unit())
+                && known.stream()
+                        .anyMatch(other -> other.startsWith(file.name()) && UnitFile.withholds(states, other, file));
     }
 
     /** Retries the deferred files. No rollout may be running. */
     void tick(Instant now) {
-        deferred.removeIf(file -> units.fileProblem(file.name()).isEmpty() && !units.invalid().containsKey(file.unit()));
+        deferred.removeIf(file ->
+                units.fileProblem(file.name()).isEmpty() && !units.invalid().containsKey(file.unit()));
         if (reading != null && reading.isDone()) {
             CompletableFuture<Optional<Manifests>> result = reading;
             reading = null;

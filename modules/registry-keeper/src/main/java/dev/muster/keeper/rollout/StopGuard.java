@@ -34,7 +34,6 @@ final class StopGuard {
     private final boolean overlaps;
     private final CompletableFuture<Optional<String>> check;
     private final Instant deadline;
-    
 
     /** The copies of which one has to serve in the place of the unit; empty if none has to. */
     private List<Unit> standIns = List.of();
@@ -70,8 +69,10 @@ final class StopGuard {
                 .filter(Publication::isPending)
                 .findFirst();
         if (pending.isPresent()) {
-            return !now.isAfter(deadline) ? new Undecided() : new Refused(pending.get().text() + " gave no confirmation within "
-                    + Values.text(REGISTRY_TIMEOUT) + ", so callers would not learn of a change");
+            return !now.isAfter(deadline)
+                    ? new Undecided()
+                    : new Refused(pending.get().text() + " gave no confirmation within " + Values.text(REGISTRY_TIMEOUT)
+                            + ", so callers would not learn of a change");
         }
         if (!check.isDone()) {
             return new Undecided();
@@ -79,7 +80,9 @@ final class StopGuard {
         standIns = own.isOffered() ? others : List.of();
         return check.join()
                 .or(() -> Optional.of(own.text()).filter(text -> own.isRefused() && !overlaps))
-                .or(() -> Optional.of(LAST_COPY).filter(text -> isLast)).<Verdict>map(Refused::new).orElseGet(Allowed::new);
+                .or(() -> Optional.of(LAST_COPY).filter(text -> isLast))
+                .<Verdict>map(Refused::new)
+                .orElseGet(Allowed::new);
     }
 
     /**

@@ -175,13 +175,15 @@ final class ExternalUnit implements Unit {
     @Override
     public void tick(boolean mayStart) {
         state.tick(mayStart && !isSuspended, now());
- if (file.problem().isPresent()) {
- save();
- }
+        if (file.problem().isPresent()) {
+            save();
+        }
         publish();
         if (state.isProbed()) {
             periodic.probeIfDue(
-                    now(), () -> context.prober().probe(probe.target(), ports, probe.timeout(), command -> {}), this::probed);
+                    now(),
+                    () -> context.prober().probe(probe.target(), ports, probe.timeout(), command -> {}),
+                    this::probed);
         }
     }
 
@@ -294,17 +296,16 @@ final class ExternalUnit implements Unit {
         // A process from an earlier manifest stays on record. If argv returns, it is adopted and not started twice.
         UnitRecord record = toRecord(state.storedPhase(), file.content().memo().process(), null);
         file.write(new UnitFile.Content(
-                    record,
-                    ports,
-                    claim,
-                    SLOT,
-                    null,
-                    file.content().growth(),
-                    null,
-                    null,
-                    null,
-                    new UnitFile.Lifecycle(
-                            new UnitManifests(manifest, null, false).toRecord(), null, SLOT, isRemoved, 0)));
+                record,
+                ports,
+                claim,
+                SLOT,
+                null,
+                file.content().growth(),
+                null,
+                null,
+                null,
+                new UnitFile.Lifecycle(new UnitManifests(manifest, null, false).toRecord(), null, SLOT, isRemoved, 0)));
     }
 
     private UnitRecord toRecord(Phase phase, @Nullable ProcessId process, @Nullable String note) {

@@ -80,12 +80,12 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
     /** Reports whether a process of the previous keeper still runs. */
     void adopt() throws IOException {
         boolean runs = false;
- if (process.phase() != Phase.DOWN) {
- runs = driver.adopt();
- driver.lookUpEnvironment(now());
- }
+        if (process.phase() != Phase.DOWN) {
+            runs = driver.adopt();
+            driver.lookUpEnvironment(now());
+        }
         process.allocated(new UnitPorts(process.manifest(), context.ports()).allocate(process.ports(), runs));
-        
+
         if (runs) {
             context.logs().guard(context.log(observed.unit(), process.slot()));
             machine.adopted(process);
@@ -101,13 +101,13 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
         }
         applyNewPolicies();
         observeConnections();
- driver.lookUpEnvironment(now());
+        driver.lookUpEnvironment(now());
         process.id()
                 .filter(id -> process.isServing() && process.proof().isWanted() && driver.knowsEnvironment())
                 .ifPresent(id -> probes.prove(process.proof(), id, process.ports(), now()));
-        if (process.id().isEmpty() ) {
- driver.followPidFile();
- process.id().ifPresent(daemon -> machine.started(process, now()));
+        if (process.id().isEmpty()) {
+            driver.followPidFile();
+            process.id().ifPresent(daemon -> machine.started(process, now()));
         }
         Optional<Exit> exit = driver.pollExit(now());
         if (exit.isPresent()) {

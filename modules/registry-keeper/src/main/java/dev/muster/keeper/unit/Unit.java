@@ -24,7 +24,8 @@ public sealed interface Unit extends AutoCloseable permits UnitKeeper, ExternalU
     String SECOND_INSTANCE = "+2";
 
     /** Continues with the state that the previous keeper process stored. */
-    static Unit resume(Manifest manifest, ManifestOrigin origin, KeeperContext context, KeeperContext.RegistryAccess registry)
+    static Unit resume(
+            Manifest manifest, ManifestOrigin origin, KeeperContext context, KeeperContext.RegistryAccess registry)
             throws IOException {
         return manifest.hasProcess()
                 ? UnitKeeper.resume(manifest, origin, context, registry)

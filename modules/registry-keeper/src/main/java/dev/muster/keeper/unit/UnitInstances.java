@@ -31,15 +31,13 @@ public final class UnitInstances {
     private final String namespace;
     private final boolean hasSecondId;
 
-    
-    public UnitInstances(Manifest manifest, KeeperContext.RegistryAccess registry, KeeperContext context, boolean hasSecondId) {
+    public UnitInstances(
+            Manifest manifest, KeeperContext.RegistryAccess registry, KeeperContext context, boolean hasSecondId) {
         this.hasSecondId = hasSecondId;
         this.manifest = manifest;
         this.registry = registry;
         this.namespace = context.namespaceOf(manifest);
     }
-
-    
 
     /** Empty if the manifest registers nothing. */
     Optional<InstanceKey> listedKey() {

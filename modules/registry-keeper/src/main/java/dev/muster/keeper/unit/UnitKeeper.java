@@ -66,7 +66,8 @@ final class UnitKeeper implements Unit {
 
     private boolean isClosed;
 
-    private UnitKeeper(Manifest manifest, ManifestOrigin origin, KeeperContext context, KeeperContext.RegistryAccess registry)
+    private UnitKeeper(
+            Manifest manifest, ManifestOrigin origin, KeeperContext context, KeeperContext.RegistryAccess registry)
             throws IOException {
 
         this.context = context;
@@ -75,7 +76,8 @@ final class UnitKeeper implements Unit {
         this.unrecorded = new UnrecordedProcesses(manifest.unit(), context);
         Processes host = context.processes();
         this.machine = new UnitStateMachine(
-                manifest, origin,
+                manifest,
+                origin,
                 EarlierUnitFile.complete(file.content(), manifest, context),
                 new HostFacts(host.bootId(), host.totalMemory(), host::availableMemory, context.random()),
                 context.clock().instant());
@@ -91,7 +93,8 @@ final class UnitKeeper implements Unit {
     }
 
     /** Resumes the supervision of a unit with the state that the previous keeper process stored. */
-    static UnitKeeper resume(Manifest manifest, ManifestOrigin origin, KeeperContext context, KeeperContext.RegistryAccess registry)
+    static UnitKeeper resume(
+            Manifest manifest, ManifestOrigin origin, KeeperContext context, KeeperContext.RegistryAccess registry)
             throws IOException {
         UnitKeeper keeper = new UnitKeeper(manifest, origin, context, registry);
         try {
@@ -117,15 +120,16 @@ final class UnitKeeper implements Unit {
     }
 
     private List<ProcessId> processIds() {
-        return machine.processes().stream().flatMap(process -> process.id().stream()).toList();
+        return machine.processes().stream()
+                .flatMap(process -> process.id().stream())
+                .toList();
     }
 
     private void removeSecondInstance(UnitFile.Content stored) {
         ProcessRecord second = stored.second();
         if (second != null && stored.lifecycle() == null) {
             ProcessRecord surplus = (second.slot() == 1) == machine.hasSecondId() ? stored.serving() : second;
-            new UnitInstances(manifest(), registry, context, !machine.hasSecondId())
-                    .takeOverSecond(surplus);
+            new UnitInstances(manifest(), registry, context, !machine.hasSecondId()).takeOverSecond(surplus);
         }
     }
 
@@ -136,8 +140,9 @@ final class UnitKeeper implements Unit {
 
     @Override
     public boolean isReadyOrEnded() {
-        boolean hasNoBudget = machine.summary().gaveUp() || (machine.hasFailedToLaunch() && manifest().restart().budget() == 0);
- return isReady() || hasNoBudget || machine.state() == UnitState.STOPPED;
+        boolean hasNoBudget = machine.summary().gaveUp()
+                || (machine.hasFailedToLaunch() && manifest().restart().budget() == 0);
+        return isReady() || hasNoBudget || machine.state() == UnitState.STOPPED;
     }
 
     @Override
@@ -258,10 +263,10 @@ final class UnitKeeper implements Unit {
     @Override
     public void tick(boolean dependenciesAreReady) {
         mayStart = dependenciesAreReady;
- unrecorded.tick(now());
- if (!unrecorded.areRunning()) {
- machine.unrecordedExited();
- }
+        unrecorded.tick(now());
+        if (!unrecorded.areRunning()) {
+            machine.unrecordedExited();
+        }
         if (machine.deployments().awaitsPublication()) {
             machine.deployments().published(publication(), now());
         }
@@ -374,9 +379,9 @@ final class UnitKeeper implements Unit {
 
     private void save(List<Incident> incidents) {
         file.write(machine.toContent(incidents));
- if (file.problem().isPresent()) {
- processIds().forEach(unrecorded::note);
- }
+        if (file.problem().isPresent()) {
+            processIds().forEach(unrecorded::note);
+        }
     }
 
     private void execute(Action action) {

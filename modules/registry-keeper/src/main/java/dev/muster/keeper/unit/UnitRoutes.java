@@ -60,13 +60,16 @@ final class UnitRoutes implements Routes.Proxy, AutoCloseable {
         this.activePrograms = activePrograms;
         this.onRejection = onRejection;
         this.definitions = List.of();
- this.routes = open();
- reopen(machine.activeManifest().routes());
+        this.routes = open();
+        reopen(machine.activeManifest().routes());
     }
 
     void tick() {
         List<Manifest.Route> wanted = machine.activeManifest().routes();
-        if (!routes.isBusy() && (isStale || !wanted.equals(definitions) || context.clock().instant().isAfter(retryAt))) {
+        if (!routes.isBusy()
+                && (isStale
+                        || !wanted.equals(definitions)
+                        || context.clock().instant().isAfter(retryAt))) {
             reopen(wanted);
         }
         if (!definitions.isEmpty() && (isRunning() || machine.serving().phase() == Phase.DOWN)) {
@@ -77,7 +80,8 @@ final class UnitRoutes implements Routes.Proxy, AutoCloseable {
 
     /** Reads the templates again. */
     void refresh() {
-        isStale = problem.isPresent() || definitions.stream().anyMatch(route -> route.template().isPresent());
+        isStale = problem.isPresent()
+                || definitions.stream().anyMatch(route -> route.template().isPresent());
     }
 
     boolean haveFilesOf(Manifest manifest) {
@@ -85,7 +89,10 @@ final class UnitRoutes implements Routes.Proxy, AutoCloseable {
     }
 
     List<Routes.State> states() {
-        return problem.map(text -> definitions.stream().map(route -> new Routes.State(route.name(), route.service(), Optional.empty(), text)).toList()).orElseGet(routes::states);
+        return problem.map(text -> definitions.stream()
+                        .map(route -> new Routes.State(route.name(), route.service(), Optional.empty(), text))
+                        .toList())
+                .orElseGet(routes::states);
     }
 
     private void reopen(List<Manifest.Route> wanted) {
@@ -115,20 +122,20 @@ final class UnitRoutes implements Routes.Proxy, AutoCloseable {
         }
         List<ServiceView> views = new ArrayList<>();
         try {
-        Routes opened = new Routes(
-                definitions,
-                copies,
-                route -> {
-                    Optional<ServiceView> view = registry.view(route.namespace(), route.service());
-                    view.ifPresent(views::add);
-                    return view;
-                },
-                this,
-                context.clock(),
-                context.workers(),
-                context.loop());
-        context.proxies().put(unit, opened);
-        return opened;
+            Routes opened = new Routes(
+                    definitions,
+                    copies,
+                    route -> {
+                        Optional<ServiceView> view = registry.view(route.namespace(), route.service());
+                        view.ifPresent(views::add);
+                        return view;
+                    },
+                    this,
+                    context.clock(),
+                    context.workers(),
+                    context.loop());
+            context.proxies().put(unit, opened);
+            return opened;
         } catch (IOException e) {
             views.forEach(ServiceView::close);
             throw e;

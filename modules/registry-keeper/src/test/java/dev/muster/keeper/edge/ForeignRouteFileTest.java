@@ -47,7 +47,8 @@ final class ForeignRouteFileTest {
     @Test
     void safeLinksAreFollowed() throws Exception {
         try (TwoUsers users = new TwoUsers(folder)) {
-            Path target = TwoUsers.give(Files.createDirectory(users.home.resolve("v1"))).resolve("route");
+            Path target = TwoUsers.give(Files.createDirectory(users.home.resolve("v1")))
+                    .resolve("route");
             for (Path file : List.of(
                     users.link("current", Path.of("v1")).resolve("route"),
                     users.link("route", target),
@@ -72,7 +73,8 @@ final class ForeignRouteFileTest {
     @Test
     void templateIsCheckedAtEachRead() throws Exception {
         try (TwoUsers users = new TwoUsers(folder)) {
-            assertThat(RouteTemplate.read(Optional.of(users.secret)).text("a", List.of())).isEqualTo("A=secret");
+            assertThat(RouteTemplate.read(Optional.of(users.secret)).text("a", List.of()))
+                    .isEqualTo("A=secret");
             TwoUsers.give(users.secret);
             assertThatThrownBy(() -> RouteTemplate.read(Optional.of(users.secret)))
                     .hasMessageContaining("belongs to user nobody");

@@ -59,6 +59,7 @@ final class EnvironmentFileTest {
     void fileThatOthersCanWriteIsRefused(@TempDir Path folder) throws IOException {
         Path file = Files.setPosixFilePermissions(
                 Files.writeString(folder.resolve("a"), "A=b"), PosixFilePermissions.fromString("rw-rw-rw-"));
-        assertThatThrownBy(() -> EnvironmentFile.read(new Manifest.Launch(Optional.empty(), List.of(file), List.of()))).hasMessageContaining("chmod go-w");
+        assertThatThrownBy(() -> EnvironmentFile.read(new Manifest.Launch(Optional.empty(), List.of(file), List.of())))
+                .hasMessageContaining("chmod go-w");
     }
 }

@@ -29,9 +29,11 @@ final class TrustedPathTest {
             for (Path file : List.of(
                     Files.createSymbolicLink(folder.resolve("direct"), owned),
                     Files.createSymbolicLink(folder.resolve("detour"), users.link("back", users.secret)),
-                    Files.createFile(Files.createDirectory(users.home.resolve("etc")).resolve("file")),
+                    Files.createFile(
+                            Files.createDirectory(users.home.resolve("etc")).resolve("file")),
                     Files.createFile(shared.resolve("file")))) {
-                assertThatThrownBy(() -> EnvironmentFile.read(new Manifest.Launch(Optional.empty(), List.of(file), List.of())))
+                assertThatThrownBy(() ->
+                                EnvironmentFile.read(new Manifest.Launch(Optional.empty(), List.of(file), List.of())))
                         .hasMessageContainingAll(file.toString(), "only root can change");
             }
         }
@@ -43,7 +45,8 @@ final class TrustedPathTest {
             Path sticky = TwoUsers.chmod(Files.createDirectory(folder.resolve("sticky")), 01777);
             Path link = Files.createSymbolicLink(sticky.resolve("link"), Path.of("../private"));
             Path file = link.resolve(users.secret.getFileName());
-            assertThat(EnvironmentFile.read(new Manifest.Launch(Optional.empty(), List.of(file), List.of()))).containsEntry("A", "secret");
+            assertThat(EnvironmentFile.read(new Manifest.Launch(Optional.empty(), List.of(file), List.of())))
+                    .containsEntry("A", "secret");
             TwoUsers.give(link);
             assertThat(FilePermissionCheck.problem(file)).isPresent();
         }
@@ -56,8 +59,10 @@ final class TrustedPathTest {
             Path redirected = users.link("current", users.secret.getParent()).resolve(users.secret.getFileName());
 
             assertThat(EnvironmentFile.read(launch("nobody", own))).containsEntry("A", "own");
-            assertThatThrownBy(() -> EnvironmentFile.read(launch("root", own))).hasMessageContaining("only root can change");
-            assertThatThrownBy(() -> EnvironmentFile.read(launch("nobody", redirected))).hasMessageContaining("name the real path");
+            assertThatThrownBy(() -> EnvironmentFile.read(launch("root", own)))
+                    .hasMessageContaining("only root can change");
+            assertThatThrownBy(() -> EnvironmentFile.read(launch("nobody", redirected)))
+                    .hasMessageContaining("name the real path");
         }
     }
 
@@ -68,7 +73,8 @@ final class TrustedPathTest {
     @Test
     void otherKeepersIgnoreTheParents() throws Exception {
         try (TwoUsers users = new TwoUsers(folder)) {
-            assertThat(FilePermissionCheck.problem(Files.createFile(users.home.resolve("file")), 1)).isEmpty();
+            assertThat(FilePermissionCheck.problem(Files.createFile(users.home.resolve("file")), 1))
+                    .isEmpty();
         }
     }
 }

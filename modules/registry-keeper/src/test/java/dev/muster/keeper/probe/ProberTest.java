@@ -115,8 +115,7 @@ final class ProberTest {
         try (ServerSocket server = listen()) {
             int port = server.getLocalPort();
             ProbeHeaders headers = new ProbeHeaders(Map.of("host", "shop.test:${port.http}", "X-Token", "a b"));
-            var unused =
-                    prober.probe(new Target.Http("http://127.0.0.1:" + port, headers), Map.of("http", port), LONG);
+            var unused = prober.probe(new Target.Http("http://127.0.0.1:" + port, headers), Map.of("http", port), LONG);
             try (Socket connection = server.accept()) {
                 assertThat(request(connection))
                         .contains("Host: shop.test:" + port, "X-Token: a b", "Connection: close")

@@ -40,7 +40,8 @@ final class UnitUserTest {
             PidFile file = new PidFile(users.home.resolve("pid"), processes, nobody);
             PidFile.Launch launch = file.beforeLaunch();
             ProcessId leader = users.start("root", "setpriv --reuid=nobody sleep 120 & echo $! >pid");
-            ProcessId daemon = await().until(() -> file.read(launch), Optional::isPresent).orElseThrow();
+            ProcessId daemon =
+                    await().until(() -> file.read(launch), Optional::isPresent).orElseThrow();
             ProcessFamily family = ProcessFamily.ofDaemon(processes, daemon, launch, nobody);
             family.kill();
             await().until(() -> !family.terminateOrphans());

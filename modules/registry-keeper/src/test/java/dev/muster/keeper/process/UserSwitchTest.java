@@ -46,7 +46,8 @@ final class UserSwitchTest {
             Path inner = Files.createDirectory(users.secret.resolveSibling("inner"));
             Files.createFile(inner.resolve("visible"));
             assertThat(run(envExpands, "/bin/ls", Map.of(), inner)).contains("visible");
-            assertThat(run(envExpands, "/bin/ls", Map.of(), users.link("forged", inner))).doesNotContain("visible");
+            assertThat(run(envExpands, "/bin/ls", Map.of(), users.link("forged", inner)))
+                    .doesNotContain("visible");
             assertThat(run(envExpands, "/bin/pwd", Map.of(), users.link("current", users.home)))
                     .isEqualTo(users.home + "\n");
         }
@@ -56,7 +57,9 @@ final class UserSwitchTest {
             throws Exception {
         Path log = Files.createTempFile(folder, "", ".log");
         Optional<UserSwitch> user = Optional.of(new UserSwitch(Account.named("nobody"), envExpands));
-        new Launcher().start(List.of(program), variables, directory, log, user, true).waitFor();
+        new Launcher()
+                .start(List.of(program), variables, directory, log, user, true)
+                .waitFor();
         return Files.readString(log);
     }
 }

@@ -25,7 +25,20 @@ import org.junit.jupiter.api.io.TempDir;
 final class HostSeedsTest {
     private static final List<String> UNITS = List.of("job", "web-1", "web-2");
 
-    private enum Fault { REBOOT, KILL_KEEPER, KILL_KEEPER_SOON, CRASH, FILE_VANISHES, FILES_APPEAR, INVALID_MANIFEST, WRITES_FAIL, WRITES_SUCCEED, DEPLOY, DEPLOY_BAD_VERSION, STOP_OR_START }
+    private enum Fault {
+        REBOOT,
+        KILL_KEEPER,
+        KILL_KEEPER_SOON,
+        CRASH,
+        FILE_VANISHES,
+        FILES_APPEAR,
+        INVALID_MANIFEST,
+        WRITES_FAIL,
+        WRITES_SUCCEED,
+        DEPLOY,
+        DEPLOY_BAD_VERSION,
+        STOP_OR_START
+    }
 
     @Test
     void eachUnitComesBackExactlyOnce(@TempDir Path directory) {
@@ -58,7 +71,9 @@ final class HostSeedsTest {
             pass(5);
             for (int round = 0; round < 4; round++) {
                 for (int step = 0; step < 15; step++) {
-                    inject(Fault.values()[random.nextInt(Fault.values().length)], UNITS.get(random.nextInt(UNITS.size())));
+                    inject(
+                            Fault.values()[random.nextInt(Fault.values().length)],
+                            UNITS.get(random.nextInt(UNITS.size())));
                     pass(random.nextInt(4));
                 }
                 recover();
@@ -76,7 +91,8 @@ final class HostSeedsTest {
                 }
                 case KILL_KEEPER_SOON -> host.keeper.readingsUntilKill = random.nextInt(100);
                 case CRASH -> host.crash(unit);
-                case FILE_VANISHES -> host.delete(List.of("secrets", "release", "work").get(random.nextInt(3)));
+                case FILE_VANISHES ->
+                    host.delete(List.of("secrets", "release", "work").get(random.nextInt(3)));
                 case FILES_APPEAR -> restoreFiles();
                 case INVALID_MANIFEST -> invalidate(manifest);
                 case WRITES_FAIL, WRITES_SUCCEED -> failWrites(fault == Fault.WRITES_FAIL);
@@ -113,20 +129,27 @@ final class HostSeedsTest {
             switch (random.nextInt(3)) {
                 case 0 -> host.define(manifest, "argw: [/bin/sleep, 900]");
                 case 1 -> define(manifest, "DIR/no-release/sleep, 900");
-                default -> Files.setPosixFilePermissions(define(manifest, "DIR/release/sleep, untrusted"), PosixFilePermissions.fromString("rw-rw-rw-"));
+                default ->
+                    Files.setPosixFilePermissions(
+                            define(manifest, "DIR/release/sleep, untrusted"),
+                            PosixFilePermissions.fromString("rw-rw-rw-"));
             }
         }
 
         /** The job ignores its stop signal, so each stop takes the whole grace. */
         private Path define(String manifest, String argv) throws IOException {
             version++;
-            return host.define(manifest,
+            return host.define(
+                    manifest,
                     "argv: [" + argv + "]",
                     "environment: {PORT: '${port.http}', VERSION: v" + version + "}",
-                    "register: {service: " + manifest + ", version: v" + version + ", endpoints: {http: {host: h, port: auto}}}",
+                    "register: {service: " + manifest + ", version: v" + version
+                            + ", endpoints: {http: {host: h, port: auto}}}",
                     "ready: {tcp: 'h:${port.http}'}",
                     "grace: 3s",
-                    manifest.equals("job") ? "overlap: false\nstop: SIGWINCH\nenvironment-file: DIR/secrets" : "copies: 2\nafter: [job]\nfolder: DIR/work");
+                    manifest.equals("job")
+                            ? "overlap: false\nstop: SIGWINCH\nenvironment-file: DIR/secrets"
+                            : "copies: 2\nafter: [job]\nfolder: DIR/work");
         }
 
         private void restoreFiles() throws IOException {
@@ -155,15 +178,19 @@ final class HostSeedsTest {
             failWrites(false);
             trace.add("RECOVERY");
             pass(50);
-            assertThat(host.keeper.operations.isBusy()).as("busy after %s", trace).isFalse();
+            assertThat(host.keeper.operations.isBusy())
+                    .as("busy after %s", trace)
+                    .isFalse();
             for (String unit : UNITS) {
                 List<String> running = host.programsOf(unit).stream()
-                        .map(program -> "UP " + program.variables().get("VERSION") + " " + program.variables().get("PORT"))
+                        .map(program -> "UP " + program.variables().get("VERSION") + " "
+                                + program.variables().get("PORT"))
                         .toList();
                 assertThat(running).as("%s after %s", unit, trace).hasSize(stopped.contains(unit) ? 0 : 1);
                 assertThat(Stream.ofNullable(host.keeper.listed.get(unit))
                                 .filter(instance -> instance.status() != InstanceStatus.DOWN)
-                                .map(instance -> instance.status() + " " + instance.version() + " " + instance.endpoints().get(0).port()))
+                                .map(instance -> instance.status() + " " + instance.version() + " "
+                                        + instance.endpoints().get(0).port()))
                         .as("the instance of %s after %s", unit, trace)
                         .isEqualTo(running);
             }

@@ -142,7 +142,11 @@ final class StartupTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void startThatWasNotStoredIsStoppedBeforeTheNextOne(boolean hasMark) throws IOException {
-        host.define("a", "argv: [/usr/bin/env, " + (hasMark ? "" : "-uMUSTER_MARK, ") + "/bin/sleep, 900]", "stop: SIGWINCH", "grace: 3s");
+        host.define(
+                "a",
+                "argv: [/usr/bin/env, " + (hasMark ? "" : "-uMUSTER_MARK, ") + "/bin/sleep, 900]",
+                "stop: SIGWINCH",
+                "grace: 3s");
         host.startKeeper();
         host.run(1);
         host.failWrites("a", true);
@@ -171,11 +175,18 @@ final class StartupTest {
     }
 
     private void define(String version, String further) throws IOException {
-        host.define("a", "argv: [DIR/" + version + "/sleep, 900]", "environment: {VERSION: " + version + "}", "environment-file: DIR/secrets",
-                "register: {service: a, endpoints: {http: {host: '${host}', port: auto}}}", further);
+        host.define(
+                "a",
+                "argv: [DIR/" + version + "/sleep, 900]",
+                "environment: {VERSION: " + version + "}",
+                "environment-file: DIR/secrets",
+                "register: {service: a, endpoints: {http: {host: '${host}', port: auto}}}",
+                further);
     }
 
     private List<String> versions() {
-        return host.programsOf("a").stream().map(program -> program.variables().get("VERSION")).toList();
+        return host.programsOf("a").stream()
+                .map(program -> program.variables().get("VERSION"))
+                .toList();
     }
 }

@@ -32,7 +32,8 @@ final class VirtualHost implements AutoCloseable {
     VirtualKeeper keeper;
     String name = "alpha";
 
-    private final List<ProcessHandle> foreign = ProcessHandle.current().children().toList();
+    private final List<ProcessHandle> foreign =
+            ProcessHandle.current().children().toList();
     private final Processes processes = new Processes();
     private List<Program> programs = List.of();
     private int boots;
@@ -43,7 +44,8 @@ final class VirtualHost implements AutoCloseable {
 
     Path write(String file, String... lines) throws IOException {
         Path path = directory.resolve(file);
-        Files.setPosixFilePermissions(Files.createDirectories(path.getParent()), PosixFilePermissions.fromString("rwx------"));
+        Files.setPosixFilePermissions(
+                Files.createDirectories(path.getParent()), PosixFilePermissions.fromString("rwx------"));
         Files.writeString(path, String.join("\n", lines).replace("DIR", directory.toString()) + "\n");
         return Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-------"));
     }
@@ -76,7 +78,8 @@ final class VirtualHost implements AutoCloseable {
 
     /** Removes the empty files that name unrecorded processes, as if the disk had refused them too. */
     void loseNotes() throws IOException {
-        try (DirectoryStream<Path> notes = Files.newDirectoryStream(directory.resolve("data/units"), "*+unrecorded+*")) {
+        try (DirectoryStream<Path> notes =
+                Files.newDirectoryStream(directory.resolve("data/units"), "*+unrecorded+*")) {
             for (Path note : notes) {
                 Files.delete(note);
             }
@@ -90,7 +93,8 @@ final class VirtualHost implements AutoCloseable {
             keeper.close();
         }
         settle();
-        keeper = new VirtualKeeper(directory.resolve("manifests"), directory.resolve("data"), name, "boot" + boots, now);
+        keeper =
+                new VirtualKeeper(directory.resolve("manifests"), directory.resolve("data"), name, "boot" + boots, now);
         settle();
     }
 
@@ -127,7 +131,9 @@ final class VirtualHost implements AutoCloseable {
     }
 
     void crash(String unit) {
-        programsOf(unit).stream().findFirst().ifPresent(program -> program.handle().destroyForcibly());
+        programsOf(unit).stream()
+                .findFirst()
+                .ifPresent(program -> program.handle().destroyForcibly());
         settle();
     }
 
@@ -136,28 +142,39 @@ final class VirtualHost implements AutoCloseable {
     }
 
     List<Program> programsOf(String unit) {
-        return programs.stream().filter(program -> unit.equals(program.variables().get("MUSTER_UNIT"))).toList();
+        return programs.stream()
+                .filter(program -> unit.equals(program.variables().get("MUSTER_UNIT")))
+                .toList();
     }
 
     List<String> incidents() {
-        return keeper.journal.newest(1_000, each -> true).stream().map(incident -> incident.type() + " " + incident.text()).toList();
+        return keeper.journal.newest(1_000, each -> true).stream()
+                .map(incident -> incident.type() + " " + incident.text())
+                .toList();
     }
 
     private void settle() {
-        List<ProcessHandle> children = await().pollInSameThread().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(1))
+        List<ProcessHandle> children = await().pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(1))
                 .until(this::children, all -> all.stream().allMatch(VirtualHost::isAsleep));
         programs = children.stream()
-                .flatMap(child -> processes.find(child.pid()).map(id -> new Program(child, processes.environment(id))).stream())
+                .flatMap(child ->
+                        processes.find(child.pid()).map(id -> new Program(child, processes.environment(id))).stream())
                 .toList();
     }
 
     private List<ProcessHandle> children() {
-        return ProcessHandle.current().children().filter(child -> !foreign.contains(child)).toList();
+        return ProcessHandle.current()
+                .children()
+                .filter(child -> !foreign.contains(child))
+                .toList();
     }
 
     private static boolean isAsleep(ProcessHandle process) {
         try {
-            return ASLEEP.matcher(Files.readString(Path.of("/proc/" + process.pid() + "/status"))).matches();
+            return ASLEEP.matcher(Files.readString(Path.of("/proc/" + process.pid() + "/status")))
+                    .matches();
         } catch (IOException exited) {
             return false;
         }

@@ -60,11 +60,24 @@ final class VirtualKeeper implements KeeperContext.RegistryAccess, AutoCloseable
         UnfinishedIncidents.settle(journal, data.resolve("units"));
         Processes processes = new Processes(boot);
         KeeperContext context = new KeeperContext(
-                data, this::readClock, new Random(start.toEpochMilli()), tasks::add, tasks::add, processes, new Signals(processes), new Launcher(),
+                data,
+                this::readClock,
+                new Random(start.toEpochMilli()),
+                tasks::add,
+                tasks::add,
+                processes,
+                new Signals(processes),
+                new Launcher(),
                 (target, ports, timeout, setup) -> CompletableFuture.completedFuture(ProbeOutcome.PASSED),
-                new PortAllocator(22_000, 22_999), journal,
+                new PortAllocator(22_000, 22_999),
+                journal,
                 IncidentArchive.open(data.resolve("bundles"), ArchiveBounds.DEFAULT, () -> now),
-                incident -> {}, new LogGuard(data.resolve("log-links"), 1 << 20), new TreeMap<>(), Map::of, "default", true);
+                incident -> {},
+                new LogGuard(data.resolve("log-links"), 1 << 20),
+                new TreeMap<>(),
+                Map::of,
+                "default",
+                true);
         units = new HostUnits(context, this, host);
         Startup startup = new Startup(manifests, host, units, context);
         operations = new Operations(units, startup, () -> CompletableFuture.completedFuture(null));

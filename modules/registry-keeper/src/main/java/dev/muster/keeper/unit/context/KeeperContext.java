@@ -86,12 +86,17 @@ public record KeeperContext(
 
     /** The namespace in which the keeper lists a unit. */
     public String namespaceOf(Manifest manifest) {
-        return manifest.listing().map(Manifest.Listing::namespace).filter(named -> !named.isEmpty()).orElse(namespace);
+        return manifest.listing()
+                .map(Manifest.Listing::namespace)
+                .filter(named -> !named.isEmpty())
+                .orElse(namespace);
     }
 
     /** The service in which the keeper lists a process, as {@code NAMESPACE/SERVICE}. */
     public Optional<String> listedAs(Manifest manifest) {
-        return manifest.listing().filter(listing -> hasRegistry).map(listing -> namespaceOf(manifest) + "/" + listing.service());
+        return manifest.listing()
+                .filter(listing -> hasRegistry)
+                .map(listing -> namespaceOf(manifest) + "/" + listing.service());
     }
 
     /** The value of {@link Launcher#MARK_VARIABLE} for a start. */

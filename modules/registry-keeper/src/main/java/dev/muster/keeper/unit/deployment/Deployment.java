@@ -216,7 +216,8 @@ public final class Deployment {
     }
 
     private void replace(UnitProcess old) {
-        Replacement next = new Replacement(new ReplacementCause.NewManifest(target),
+        Replacement next = new Replacement(
+                new ReplacementCause.NewManifest(target),
                 old,
                 old.isServing() && Overlap.obstacle(old.manifest(), target).isEmpty());
         replacement = Optional.of(next);
@@ -257,18 +258,20 @@ public final class Deployment {
     }
 
     private void succeed(UnitProcess next, UnitProcess old) {
-            processes.finish();
-            end(
-                    Stage.SUCCEEDED,
-                    describe(next) + " is ready" + publicationNote()
-                            + old.failure()
-                                    .filter(end -> old.id().isPresent())
-                                    .map(end -> "; the end of the old process: " + end)
-                                    .orElse("")
-                            + (old.hadConnections() ? "; the old process still had open connections when it was stopped (a longer drain gives them more time)" : "")
-+ (old.hasExceededGrace()
-                                    ? "; the old process did not end within its grace and was killed"
-                                    : ""));
+        processes.finish();
+        end(
+                Stage.SUCCEEDED,
+                describe(next) + " is ready" + publicationNote()
+                        + old.failure()
+                                .filter(end -> old.id().isPresent())
+                                .map(end -> "; the end of the old process: " + end)
+                                .orElse("")
+                        + (old.hadConnections()
+                                ? "; the old process still had open connections when it was stopped (a longer drain gives them more time)"
+                                : "")
+                        + (old.hasExceededGrace()
+                                ? "; the old process did not end within its grace and was killed"
+                                : ""));
     }
 
     /** The process passes when it has stayed ready for its trial and until {@code earliest}, and has answered a probe since. */
@@ -288,11 +291,13 @@ public final class Deployment {
     private void awaitReturn(UnitProcess only, Instant now) {
         if (options.isNew()) {
             interrupt("the new unit is removed again");
-        } else if (only.isServing() ) {
- awaitPublication(now, () -> interrupt(describe(only)
-                    + (only.start() == oldStart ? " serves on" : " runs the former manifest again")
-                    + publicationNote()));
- } else if (only.start() > lastStart && only.failure().isPresent()) {
+        } else if (only.isServing()) {
+            awaitPublication(
+                    now,
+                    () -> interrupt(describe(only)
+                            + (only.start() == oldStart ? " serves on" : " runs the former manifest again")
+                            + publicationNote()));
+        } else if (only.start() > lastStart && only.failure().isPresent()) {
             interrupt("the former manifest fails too: " + only.failure().get());
         } else if (only.phase() == Phase.DOWN && hasLasted(only, PATIENCE, now)) {
             interrupt("no process runs");
@@ -304,8 +309,8 @@ public final class Deployment {
             settlingSince = now;
         }
         if (!publication.isPending() || !now.isBefore(settlingSince.plus(PATIENCE))) {
- ifSettled.run();
- }
+            ifSettled.run();
+        }
     }
 
     private String publicationNote() {

@@ -14,8 +14,8 @@ public record Publication(State state, String text) {
 
     public enum State {
         DONE,
- /** Confirmed, but the instance gets no calls. */
- HIDDEN,
+        /** Confirmed, but the instance gets no calls. */
+        HIDDEN,
         AWAITS_REGISTRY,
         AWAITS_ROUTES,
         REFUSED_BY_REGISTRY,

@@ -54,9 +54,7 @@ final class Unlisting {
         Duration waited = Duration.between(process.since(), now);
         Optional<String> failure = processes
                 .replacement()
-                .filter(running -> !isForced
-                        && running.old() == process
-                        && running.isDeployment())
+                .filter(running -> !isForced && running.old() == process && running.isDeployment())
                 .flatMap(running -> failure(running, publication, waited));
         boolean isUrgent =
                 isForced || (processes.isHealing(process) && publication.state() == Publication.State.AWAITS_ROUTES);

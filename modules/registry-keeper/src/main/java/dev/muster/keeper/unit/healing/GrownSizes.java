@@ -107,7 +107,7 @@ public final class GrownSizes {
     }
 
     private void forgetIf(BiPredicate<MemoryOption, Long> condition) {
-         sizes.entrySet().removeIf(size -> condition.test(size.getKey(), size.getValue()));
+        sizes.entrySet().removeIf(size -> condition.test(size.getKey(), size.getValue()));
         bases.keySet().retainAll(sizes.keySet());
     }
 

@@ -83,8 +83,9 @@ public final class MemoryHealing {
 
     /** Renews the budgets of the sizes that have sufficed for the quiet period. */
     public void tick(Instant now) {
-        boolean isRenewed = budgets.values().removeIf(budget -> now.isAfter(budget.last().plus(QUIET_PERIOD)));
- if (isRenewed) {
+        boolean isRenewed =
+                budgets.values().removeIf(budget -> now.isAfter(budget.last().plus(QUIET_PERIOD)));
+        if (isRenewed) {
             refusals.renew();
         }
     }

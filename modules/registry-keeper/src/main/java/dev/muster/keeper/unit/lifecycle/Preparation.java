@@ -8,7 +8,7 @@ import java.util.Optional;
 public final class Preparation {
     private final Manifest manifest;
     private boolean isOver;
- private boolean hasRun = true;
+    private boolean hasRun = true;
     private Optional<String> failure = Optional.empty();
 
     public Preparation(Manifest manifest) {
@@ -29,16 +29,16 @@ public final class Preparation {
     }
 
     /** The host lacks something that the command needs. */
- public void launchFailed(String reason) {
- hasRun = false;
- failed(reason);
- }
+    public void launchFailed(String reason) {
+        hasRun = false;
+        failed(reason);
+    }
 
- public boolean hasRun() {
- return hasRun;
- }
+    public boolean hasRun() {
+        return hasRun;
+    }
 
- public boolean isOver() {
+    public boolean isOver() {
         return isOver;
     }
 

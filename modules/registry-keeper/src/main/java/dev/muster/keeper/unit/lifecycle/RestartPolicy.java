@@ -145,7 +145,8 @@ public final class RestartPolicy {
             schedule(reason, next, false, now);
         } else {
             if (!hasFailedToLaunch) {
-                recordIncident(IncidentType.CRASH_LOOP_BACKOFF, next, reason + "; tried every " + format(maxRetryDelay()));
+                recordIncident(
+                        IncidentType.CRASH_LOOP_BACKOFF, next, reason + "; tried every " + format(maxRetryDelay()));
             }
             cause = reason;
             nextStart = now.plus(gaveUpRetryDelay());

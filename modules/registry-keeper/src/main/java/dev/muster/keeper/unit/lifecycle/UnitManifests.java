@@ -42,7 +42,7 @@ public final class UnitManifests {
         inForce = file;
         loaded = file.source();
         if (record != null) {
- Stored stored = record.on(file.source().host());
+            Stored stored = record.on(file.source().host());
             prepared = stored.prepared();
             Optional<Manifest> former = keepsStored || file.source().equals(stored.withheld())
                     ? stored.parse(file.unit())

@@ -71,8 +71,8 @@ public final class UnitProcess {
     /** Since when the recycled predecessors of this process have been ready; null if it has none, or has been unready since. */
     private @Nullable Instant recycledSince;
 
- /** When the first process of this series of cycles became ready. */
- private @Nullable Instant firstReady;
+    /** When the first process of this series of cycles became ready. */
+    private @Nullable Instant firstReady;
 
     private @Nullable String variables;
     private ReportedFaults reported;
@@ -163,10 +163,12 @@ public final class UnitProcess {
     /** Whether this exit would be that of a worker which has done its share, and expects to be started again. */
     public boolean completesCycle(Exit exit, Instant now) {
         if (exit.equals(Exit.UNKNOWN)) {
- // The process was adopted. If it has crashed, its successor will show that.
- return isServing() && manifest.restart().recycle() && manifest.pidFile().isEmpty();
- }
- return isServing() && exit.equals(new Exit(Exit.Cause.EXIT, 0)) && !now.isBefore(createdAt.plus(MIN_CYCLE));
+            // The process was adopted. If it has crashed, its successor will show that.
+            return isServing()
+                    && manifest.restart().recycle()
+                    && manifest.pidFile().isEmpty();
+        }
+        return isServing() && exit.equals(new Exit(Exit.Cause.EXIT, 0)) && !now.isBefore(createdAt.plus(MIN_CYCLE));
     }
 
     /** Whether the process has exited after a cycle. */
@@ -391,14 +393,18 @@ public final class UnitProcess {
 
     /** Whether a process that has {@linkplain #answered answered} has to wait, because a growth may override the operator's size. */
     public boolean awaitsItsOptions(Instant now) {
-        return hasProbe() && !sizes.isEmpty() && jvm.options().isEmpty() && firstAnswer != null && now.isBefore(firstAnswer.plus(JVM_TIMEOUT));
+        return hasProbe()
+                && !sizes.isEmpty()
+                && jvm.options().isEmpty()
+                && firstAnswer != null
+                && now.isBefore(firstAnswer.plus(JVM_TIMEOUT));
     }
 
     public void probed(boolean ready, Instant now) {
         boolean changes = ready ? phase == Phase.STARTING || phase == Phase.UNREADY : phase == Phase.READY;
         if (changes) {
             wasReady = true;
- firstReady = Objects.requireNonNullElse(firstReady, now);
+            firstReady = Objects.requireNonNullElse(firstReady, now);
             enter(ready ? Phase.READY : Phase.UNREADY, now);
         }
     }
@@ -471,7 +477,7 @@ public final class UnitProcess {
         }
         if (phase == Phase.DRAINING) {
             hadConnections = awaitsCalls;
- enter(Phase.STOPPING, now);
+            enter(Phase.STOPPING, now);
             order(Step.STOP);
         } else if (phase == Phase.HUNG && !isKilled) {
             if (!delay.isSpared(now)) {
@@ -502,7 +508,7 @@ public final class UnitProcess {
     /** Continues the time of readiness and the registration of a recycled process. */
     public void continueCycle(UnitProcess last) {
         recycledSince = last.recycledSince;
- firstReady = last.recycledSince;
+        firstReady = last.recycledSince;
         inheritClaim(last);
     }
 
@@ -551,12 +557,12 @@ public final class UnitProcess {
         }
         phase = Phase.DOWN;
         since = now;
- recycledSince = null;
+        recycledSince = null;
     }
 
     private void enter(Phase next, Instant now) {
         phase = next;
- recycledSince = next == Phase.READY ? recycledSince : null;
+        recycledSince = next == Phase.READY ? recycledSince : null;
         isStillListed = false;
         awaitsCalls = false;
         since = now;

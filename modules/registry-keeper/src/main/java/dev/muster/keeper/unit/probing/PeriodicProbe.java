@@ -107,7 +107,8 @@ public final class PeriodicProbe {
         }
 
         boolean isTimeout() {
-            return outcome instanceof ProbeOutcome.Failed failed && failed.problem().equals(CheckProblem.TIMEOUT);
+            return outcome instanceof ProbeOutcome.Failed failed
+                    && failed.problem().equals(CheckProblem.TIMEOUT);
         }
 
         /** Why this run has failed, without words of the target; empty if it has passed. {@code key} is that of the manifest. */

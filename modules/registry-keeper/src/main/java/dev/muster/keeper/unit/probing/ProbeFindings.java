@@ -53,8 +53,7 @@ public final class ProbeFindings {
             case DOWN, STARTING, DRAINING, STOPPING, HUNG -> Readiness.UNAVAILABLE;
         };
         boolean isProbed = phase == Phase.STARTING || phase == Phase.READY || phase == Phase.UNREADY;
-        return new ProbeReport(
-                instance, readiness, isProbed ? List.copyOf(warnings.values()) : List.of(), hasResult);
+        return new ProbeReport(instance, readiness, isProbed ? List.copyOf(warnings.values()) : List.of(), hasResult);
     }
 
     private void note(String key, PeriodicProbe.Result result) {

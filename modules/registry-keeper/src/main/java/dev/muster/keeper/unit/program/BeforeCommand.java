@@ -111,7 +111,8 @@ public final class BeforeCommand {
     }
 
     private List<ProcessId> findMarked() {
-        UnitUser user = UnitUser.of(Optional.ofNullable(current).flatMap(run -> run.manifest().launch().user()));
+        UnitUser user = UnitUser.of(Optional.ofNullable(current)
+                .flatMap(run -> run.manifest().launch().user()));
         return context.processes().findMarked(Launcher.MARK_VARIABLE + "=" + marker).stream()
                 .filter(user::mayHaveStarted)
                 .toList();

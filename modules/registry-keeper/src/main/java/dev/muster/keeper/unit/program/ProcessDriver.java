@@ -81,16 +81,17 @@ public final class ProcessDriver {
     public void lookUpEnvironment(Instant now) {
         if (environment.isEmpty() && now.isAfter(nextLookup)) {
             try {
-                environment = Optional.of(secrets.add(ProgramEnvironment.adopted(process.manifest(), process.id(), processes)));
+                environment = Optional.of(
+                        secrets.add(ProgramEnvironment.adopted(process.manifest(), process.id(), processes)));
             } catch (IOException e) {
                 nextLookup = now.plus(LOOKUP_RETRY);
                 LOG.warn("{} is not probed for now: {}", process.manifest().unit(), e.getMessage());
             }
         }
-        }
+    }
 
- public boolean knowsEnvironment() {
-return environment.isPresent();
+    public boolean knowsEnvironment() {
+        return environment.isPresent();
     }
 
     /** Determines what has to be in the unit's file before the process exists. */
@@ -128,17 +129,17 @@ return environment.isPresent();
             return true;
         }
         followPidFile();
- if (family.isPresent()) {
- return true;
- }
+        if (family.isPresent()) {
+            return true;
+        }
         // Only the mark proves that a session with the stored number is still that of the unit.
         Optional<ProcessId> oldest = findMarked().stream()
                 .filter(id -> stored.isEmpty()
                         || processes.sessionOf(id) == stored.get().pid())
                 .findFirst();
         if (oldest.isEmpty()) {
- // As after a crash that a keeper observes.
- strays().forEach(context.signals()::kill);
+            // As after a crash that a keeper observes.
+            strays().forEach(context.signals()::kill);
             return false;
         }
         ProcessId found = oldest.get();
@@ -162,18 +163,18 @@ return environment.isPresent();
     }
 
     /**
-     * Follows a daemon that has appeared, or has taken over from an ended one, as in a binary upgrade of nginx. 
+     * Follows a daemon that has appeared, or has taken over from an ended one, as in a binary upgrade of nginx.
      */
- public void followPidFile() {
+    public void followPidFile() {
         reapChild();
         Optional<ProcessId> known = process.id();
         if (pidFile.isEmpty()
                 || child != null
                 || exit != null
                 || known.filter(processes::isAlive).isPresent()) {
- return;
- }
- Optional<ProcessId> daemon = pidFile.get()
+            return;
+        }
+        Optional<ProcessId> daemon = pidFile.get()
                 .read(process.launch())
                 .filter(id -> known.isEmpty() || known.get().pid() != id.pid());
         daemon.ifPresent(this::follow);
@@ -198,19 +199,19 @@ return environment.isPresent();
         boolean isGone =
                 child == null && process.id().map(id -> !processes.isAlive(id)).orElse(!process.isActive());
         if (exit == null && isGone) {
- Optional<ProcessId> gone = process.id();
- followPidFile();
- exit = process.id().equals(gone) ? Exit.UNKNOWN : null;
- }
+            Optional<ProcessId> gone = process.id();
+            followPidFile();
+            exit = process.id().equals(gone) ? Exit.UNKNOWN : null;
+        }
         if (process.phase() == Phase.STOPPING
                 && now.isAfter(process.since().plus(process.manifest().grace().dividedBy(2)))) {
             family.ifPresent(ProcessFamily::terminateBelowShells);
         }
         boolean othersRemain = false;
- if (exit != null && process.isRetiring() && family.isPresent()) {
- othersRemain = family.get().terminateOrphans();
- }
- if (exit == null || othersRemain || stopCommand != null) {
+        if (exit != null && process.isRetiring() && family.isPresent()) {
+            othersRemain = family.get().terminateOrphans();
+        }
+        if (exit == null || othersRemain || stopCommand != null) {
             return Optional.empty();
         }
         // What remains of a crash would keep ports and files open.
@@ -223,8 +224,7 @@ return environment.isPresent();
     private Optional<ProcessId> unknownDaemon() {
         return pidFile.filter(file -> process.id().isEmpty())
                 .flatMap(file -> file.read(process.launch())
-                        .or(() -> findMarked().stream()
-                                .findFirst()));
+                        .or(() -> findMarked().stream().findFirst()));
     }
 
     private List<ProcessId> findMarked() {

@@ -35,7 +35,8 @@ record ProgramEnvironment(Map<String, String> variables, Optional<Account> accou
     static ProgramEnvironment adopted(Manifest manifest, Optional<ProcessId> process, Processes processes)
             throws IOException {
         Optional<ProcessId> running = process.filter(processes::isAlive);
-        ProgramEnvironment actual = withActual(manifest, running.map(processes::environment).orElse(Map.of()));
+        ProgramEnvironment actual =
+                withActual(manifest, running.map(processes::environment).orElse(Map.of()));
         boolean wouldLendRights = actual.userSwitch.isEmpty()
                 && running.filter(processes::hasFewerRights).isPresent();
         return wouldLendRights ? read(manifest) : actual;

@@ -47,7 +47,8 @@ public final class UnitPrograms {
     private final UnitSecrets secrets;
 
     /** For a running process. */
-    public UnitPrograms(UnitProcess process, ProgramEnvironment environment, UnitSecrets secrets, KeeperContext context) {
+    public UnitPrograms(
+            UnitProcess process, ProgramEnvironment environment, UnitSecrets secrets, KeeperContext context) {
         this(
                 process.manifest(),
                 process.ports(),
@@ -211,8 +212,7 @@ public final class UnitPrograms {
         ProgramEnvironment environment =
                 known.isPresent() ? known.get() : secrets.add(ProgramEnvironment.read(manifest));
         Map<String, String> variables = environment.merge(manifest, ports);
-        context.listedAs(manifest)
-                .ifPresent(service -> variables.put(ProgramEnvironment.LISTED_AS_VARIABLE, service));
+        context.listedAs(manifest).ifPresent(service -> variables.put(ProgramEnvironment.LISTED_AS_VARIABLE, service));
         if (!marker.isEmpty()) {
             variables.put(Launcher.MARK_VARIABLE, marker);
         }
@@ -225,7 +225,8 @@ public final class UnitPrograms {
             environment.account().get().own(output);
         }
         LaunchCommand command = change.apply(new LaunchCommand(fill(argv), variables));
-        boolean resetsSignals = manifest.signals().stop().isPresent() || manifest.signals().reload().isPresent();
+        boolean resetsSignals = manifest.signals().stop().isPresent()
+                || manifest.signals().reload().isPresent();
         return context.launcher()
                 .start(
                         command.argv(),

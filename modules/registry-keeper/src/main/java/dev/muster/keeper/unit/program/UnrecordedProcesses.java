@@ -54,7 +54,9 @@ public final class UnrecordedProcesses {
             for (Path file : files) {
                 Matcher name = note.matcher(String.valueOf(file.getFileName()));
                 if (name.matches()) {
-                    notes.put(new ProcessId(name.group(1), Long.parseLong(name.group(2)), Long.parseLong(name.group(3))), file);
+                    notes.put(
+                            new ProcessId(name.group(1), Long.parseLong(name.group(2)), Long.parseLong(name.group(3))),
+                            file);
                 }
             }
         }
@@ -81,13 +83,16 @@ public final class UnrecordedProcesses {
     public List<ProcessId> stop(Manifest manifest, long firstUnknown, List<ProcessId> adopted) {
         Processes processes = context.processes();
         UnitUser user = UnitUser.of(manifest.launch().user());
-Map<Long, ProcessId> sessions = new TreeMap<>();
-        Stream.concat(notes.keySet().stream().filter(processes::isAlive), findMarked(manifest, firstUnknown).filter(user::mayHaveStarted))
+        Map<Long, ProcessId> sessions = new TreeMap<>();
+        Stream.concat(
+                        notes.keySet().stream().filter(processes::isAlive),
+                        findMarked(manifest, firstUnknown).filter(user::mayHaveStarted))
                 .sorted(Comparator.comparingLong(ProcessId::startTicks).thenComparingLong(ProcessId::pid))
                 .forEach(id -> sessions.putIfAbsent(processes.sessionOf(id), id));
         adopted.stream().filter(processes::isAlive).map(processes::sessionOf).forEach(sessions::remove);
         for (ProcessId oldest : sessions.values()) {
-            ProcessFamily family = ProcessFamily.ofDaemon(processes, oldest, new PidFile.Launch(oldest.boot(), oldest.startTicks(), ""), user);
+            ProcessFamily family = ProcessFamily.ofDaemon(
+                    processes, oldest, new PidFile.Launch(oldest.boot(), oldest.startTicks(), ""), user);
             family.stopWith(manifest.signals().stop());
             family.terminate();
             stopping.add(family);
@@ -98,13 +103,15 @@ Map<Long, ProcessId> sessions = new TreeMap<>();
 
     private Stream<ProcessId> findMarked(Manifest manifest, long firstUnknown) {
         if (manifest.keepsDetached()) {
- // The jobs of an earlier unit with this name can have any number.
- return Stream.empty();
- }
- String mark = Launcher.MARK_VARIABLE + "=" + context.markerPrefix(manifest.unit());
+            // The jobs of an earlier unit with this name can have any number.
+            return Stream.empty();
+        }
+        String mark = Launcher.MARK_VARIABLE + "=" + context.markerPrefix(manifest.unit());
         Pattern ofAStart = Pattern.compile(Pattern.quote(mark) + "[0-9]{1,18}");
-        return context.processes()
-                .findWithVariable(line -> ofAStart.matcher(line).matches() && Long.parseLong(line.substring(mark.length())) >= firstUnknown)
+        return context
+                .processes()
+                .findWithVariable(line -> ofAStart.matcher(line).matches()
+                        && Long.parseLong(line.substring(mark.length())) >= firstUnknown)
                 .stream();
     }
 

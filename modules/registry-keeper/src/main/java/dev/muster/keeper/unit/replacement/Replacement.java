@@ -60,7 +60,8 @@ public final class Replacement {
     }
 
     public Stored toRecord() {
-        return new Stored(incident().orElse(null),
+        return new Stored(
+                incident().orElse(null),
                 new ProcessRecord(old.start(), old.slot(), old.id().orElse(null), Map.of(), "", null),
                 overlaps,
                 failedAttempts,
@@ -78,13 +79,15 @@ public final class Replacement {
     /** The old process has had a further memory error. */
     public void errorFollowed(MemoryError error) {
         if (cause instanceof MemoryIncident incident) {
- cause = incident.followedBy(error);
+            cause = incident.followedBy(error);
         }
     }
 
     /** The manifest that a deployment brings. */
     Optional<Manifest> target() {
-        return cause instanceof ReplacementCause.NewManifest deployed ? Optional.of(deployed.target()) : Optional.empty();
+        return cause instanceof ReplacementCause.NewManifest deployed
+                ? Optional.of(deployed.target())
+                : Optional.empty();
     }
 
     public Optional<String> failure() {

@@ -33,7 +33,12 @@ public final class UnitProcesses {
      * @param phase the phase of the serving process
      * @param lastStart the number of the last start, whose process may have exited; 0 if that is unknown
      */
-    public record Stored(ProcessRecord serving, Phase phase, @Nullable ProcessRecord second, Replacement.@Nullable Stored replacement, long lastStart) {}
+    public record Stored(
+            ProcessRecord serving,
+            Phase phase,
+            @Nullable ProcessRecord second,
+            Replacement.@Nullable Stored replacement,
+            long lastStart) {}
 
     private final UnitManifests manifests;
     private final Function<Manifest, Map<MemoryOption, Long>> sizes;
@@ -67,11 +72,8 @@ public final class UnitProcesses {
         long oldStart = running == null ? 0 : running.old().start();
         Function<ProcessRecord, Manifest> loaded =
                 record -> next.filter(manifest -> record.start() > oldStart).orElse(manifests.inForce());
-        current = restore(
-                stored.serving(), loaded.apply(stored.serving()), stored.phase(), now);
-        lastStart = Math.max(
-                current.start(),
-                stored.lastStart());
+        current = restore(stored.serving(), loaded.apply(stored.serving()), stored.phase(), now);
+        lastStart = Math.max(current.start(), stored.lastStart());
         ProcessRecord second = stored.second();
         if (second != null) {
             UnitProcess other = restore(second.withSlot(1 - current.slot()), loaded.apply(second), Phase.STOPPING, now);
@@ -228,14 +230,15 @@ public final class UnitProcesses {
     /** The keeper may have loaded another manifest since a memory error. */
     private boolean overlaps(Replacement running) {
         return running.overlaps()
-                && (successor != null || running.isDeployment()
+                && (successor != null
+                        || running.isDeployment()
                         || (Overlap.obstacle(manifests.inForce()).isEmpty() && manifests.isPrepared()));
     }
 
     private void diagnose(Replacement running, MemoryIncident incident, Instant now) {
         UnitProcess old = running.old();
         if (running.isDiagnosisDue(now)) {
- running.beginDiagnosis(now);
+            running.beginDiagnosis(now);
             actions.accept(new Action.Diagnose(
                     old,
                     incident.name(),
@@ -295,18 +298,18 @@ public final class UnitProcesses {
             return;
         }
         if (running.isDeployment()) {
- abort("the new process failed: " + reason, now);
+            abort("the new process failed: " + reason, now);
         } else if (process == current) {
             fail("the new instance did not last: " + reason);
         } else if (!process.isStandby()) {
             switchBack(now);
-fail("the new instance ended soon after it served; "
+            fail("the new instance ended soon after it served; "
                     + (current.isServing() ? "the old one serves again" : "the old one is ending") + "; " + reason);
         } else {
- running.attemptFailed(now);
- if (!running.hasAttemptsLeft()) {
- fail("the new instance ended before it served, " + Replacement.MAX_ATTEMPTS + " times; " + reason);
- }
+            running.attemptFailed(now);
+            if (!running.hasAttemptsLeft()) {
+                fail("the new instance ended before it served, " + Replacement.MAX_ATTEMPTS + " times; " + reason);
+            }
         }
     }
 

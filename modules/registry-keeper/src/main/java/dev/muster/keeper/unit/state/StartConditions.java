@@ -58,27 +58,28 @@ public final class StartConditions {
     /** Whether the process starts now. {@code isDue} is the answer of the restart policy and of the dependencies. */
     boolean areMet(boolean isDue, Instant now) {
         if (processes.areStartsBlocked()) {
- return false;
- }
-if (!deployments.isChangingProcesses()) {
+            return false;
+        }
+        if (!deployments.isChangingProcesses()) {
             return isDue && manifests.isPrepared();
         }
-        boolean isTarget = processes.replacement().filter(Replacement::isDeployment).isPresent();
+        boolean isTarget =
+                processes.replacement().filter(Replacement::isDeployment).isPresent();
         return (isTarget || manifests.isPrepared())
                 && (hasRouteFiles.test(processes.nextManifest())
                         || now.isAfter(processes.current().since().plus(MAX_ROUTES_WAIT)));
     }
 
     private void retry(Preparation failed, String reason, Instant now) {
- if (failed.hasRun()) {
- restarts.launched();
- restarts.schedule(reason, processes.nextStart(), false, now);
- } else {
- restarts.launchFailed(reason, processes.nextStart(), now);
- }
- }
+        if (failed.hasRun()) {
+            restarts.launched();
+            restarts.schedule(reason, processes.nextStart(), false, now);
+        } else {
+            restarts.launchFailed(reason, processes.nextStart(), now);
+        }
+    }
 
- private void prepare(Instant now) {
+    private void prepare(Instant now) {
         Optional<Preparation> finished = preparation.filter(Preparation::isOver);
         if (finished.isPresent()) {
             cancelPreparation();

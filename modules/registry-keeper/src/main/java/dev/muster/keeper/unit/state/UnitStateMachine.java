@@ -80,18 +80,23 @@ public final class UnitStateMachine {
     private @Nullable UnitProcess missized;
 
     /** Continues from the unit's file. The caller reports each stored process as {@link #adopted} or {@link #vanished}. */
-    public UnitStateMachine(Manifest manifest, ManifestOrigin origin, UnitFile.Content stored, HostFacts host, Instant now) {
+    public UnitStateMachine(
+            Manifest manifest, ManifestOrigin origin, UnitFile.Content stored, HostFacts host, Instant now) {
         boot = host.boot();
         hasSecondId = stored.hasSecondId();
         Optional<Manifest> target = stored.deployment()
                 .map(deployment -> RunningManifest.stored(manifest.unit(), deployment.target())
                         .orElse(manifest));
         UnitFile.Lifecycle lifecycle = stored.lifecycle();
-        manifests = new UnitManifests(manifest, lifecycle == null ? null : lifecycle.manifests(), target.isPresent() || origin == ManifestOrigin.STORED);
+        manifests = new UnitManifests(
+                manifest,
+                lifecycle == null ? null : lifecycle.manifests(),
+                target.isPresent() || origin == ManifestOrigin.STORED);
         restarts = new RestartPolicy(manifests::inForce, stored.memo(), host, actions::add, now);
         refusals = new RefusedErrors(restarts::hasGivenUp, actions::add);
         memory = new MemoryHealing(manifests::inForce, stored.memory(), refusals, host, actions::add, now);
-        processes = new UnitProcesses(manifests, stored.processes(), target, memory.grown()::sizesFor, actions::add, now);
+        processes =
+                new UnitProcesses(manifests, stored.processes(), target, memory.grown()::sizesFor, actions::add, now);
         deployments = new Deployments(manifests, processes, restarts, memory, actions::add);
         if (target.isPresent()) {
             deployments.resume(stored.deployment().orElseThrow(), target.get());
@@ -131,7 +136,8 @@ public final class UnitStateMachine {
                         manifests.toRecord(),
                         deployments.running().map(Deployment::toRecord).orElse(null),
                         first.slot(),
-                        deployments.isRemoved(), processes.nextStart() - 1));
+                        deployments.isRemoved(),
+                        processes.nextStart() - 1));
     }
 
     /** The state for operators. */
@@ -297,10 +303,10 @@ public final class UnitStateMachine {
         boolean isDeploying = deployments.isChangingProcesses();
         if (restarts.needsOperator() && !isDeploying) {
             processes.fail("given up; the next start gets the new size");
-        return;
-}
-conditions.tick(isDue, now);
-if (conditions.areMet(isDue, now)) {
+            return;
+        }
+        conditions.tick(isDue, now);
+        if (conditions.areMet(isDue, now)) {
             hasRun = true;
             restarts.starting(processes.nextStart());
             boolean isSuccessor = isDeploying
@@ -313,8 +319,11 @@ if (conditions.areMet(isDue, now)) {
     /** Processes of starts that the previous keeper could not store are running. No process is started beside them. */
     public void unrecordedFound(List<ProcessId> found) {
         processes.blockStarts(true);
-        actions.add(new Action.RecordIncident(IncidentType.UNRECORDED_PROCESS, Long.toString(firstOwnStart),
-                "stopping pid " + found.stream().map(id -> Long.toString(id.pid())).collect(Collectors.joining(", "))
+        actions.add(new Action.RecordIncident(
+                IncidentType.UNRECORDED_PROCESS,
+                Long.toString(firstOwnStart),
+                "stopping pid "
+                        + found.stream().map(id -> Long.toString(id.pid())).collect(Collectors.joining(", "))
                         + ", because the previous keeper could not store its start"));
     }
 
@@ -339,7 +348,7 @@ if (conditions.areMet(isDue, now)) {
     }
 
     public void started(UnitProcess process, Instant now) {
- restarts.launched();
+        restarts.launched();
         process.publish();
         if (!process.hasProbe()) {
             readinessProbed(process, true, now);
@@ -358,7 +367,7 @@ if (conditions.areMet(isDue, now)) {
     public void readinessProbed(UnitProcess process, boolean ready, Instant now) {
         if (ready && process.phase() == Phase.STARTING) {
             process.answered(now);
-if (process.awaitsItsOptions(now)) {
+            if (process.awaitsItsOptions(now)) {
                 return;
             }
             enforceOperatorsSize(process, now);
@@ -378,7 +387,7 @@ if (process.awaitsItsOptions(now)) {
         } else if (observation.sizesRefused() && !process.sizes().isEmpty()) {
             memory.grown().clear();
             repeatStart(process, now);
-        } else if (process.isJvmCertain(now) ) {
+        } else if (process.isJvmCertain(now)) {
             enforceOperatorsSize(process, now);
         }
     }
@@ -484,7 +493,7 @@ if (process.awaitsItsOptions(now)) {
             failed(process, process.failure().orElseThrow(), now);
         }
         if (processes.all().size() > 1) {
- processes.remove(process);
+            processes.remove(process);
             return Optional.empty();
         }
         if (process == missized && shouldRun() && process.manifest().equals(processes.nextManifest())) {

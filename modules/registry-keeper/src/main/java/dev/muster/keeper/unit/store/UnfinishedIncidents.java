@@ -38,11 +38,11 @@ public final class UnfinishedIncidents {
         for (Incident incident :
                 missing(journal.newest(Integer.MAX_VALUE, each -> true), files, System.currentTimeMillis())) {
             try {
- journal.append(incident);
- } catch (IOException e) {
- // The units need their keeper even if its disk is full.
- LOG.error("cannot append the incident {} to the journal: {}", incident.id(), FileProblem.reason(e));
- }
+                journal.append(incident);
+            } catch (IOException e) {
+                // The units need their keeper even if its disk is full.
+                LOG.error("cannot append the incident {} to the journal: {}", incident.id(), FileProblem.reason(e));
+            }
         }
     }
 

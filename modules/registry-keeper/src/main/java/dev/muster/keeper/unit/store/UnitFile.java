@@ -62,7 +62,8 @@ public final class UnitFile {
             Replacement.@Nullable Stored replacement,
             @Nullable List<Incident> incidents,
             @Nullable Lifecycle lifecycle) {
-        public static final Content NEW = new Content(UnitRecord.NEW, Map.of(), "", 0, null, null, null, null, null, null);
+        public static final Content NEW =
+                new Content(UnitRecord.NEW, Map.of(), "", 0, null, null, null, null, null, null);
 
         public ProcessRecord serving() {
             return new ProcessRecord(
@@ -75,7 +76,14 @@ public final class UnitFile {
         }
 
         public UnitProcesses.Stored processes() {
-            return new UnitProcesses.Stored(serving(), memo.phase(), second, replacement, Math.max(lifecycle == null ? 0 : lifecycle.lastStart(), deployment().map(Deployment.Stored::lastStart).orElse(0L)));
+            return new UnitProcesses.Stored(
+                    serving(),
+                    memo.phase(),
+                    second,
+                    replacement,
+                    Math.max(
+                            lifecycle == null ? 0 : lifecycle.lastStart(),
+                            deployment().map(Deployment.Stored::lastStart).orElse(0L)));
         }
 
         /** Up to release 0.5.0, each replacement changed the id. A unit keeps the one that it had last. */
@@ -103,7 +111,8 @@ public final class UnitFile {
             UnitManifests.@Nullable Stored manifests,
             Deployment.@Nullable Stored deployment,
             int logSlot,
-            boolean isRemoved, long lastStart) {}
+            boolean isRemoved,
+            long lastStart) {}
 
     private UnitFile(Path path, Content content) {
         this.path = path;

@@ -53,6 +53,7 @@ final class ProgramEnvironmentTest {
     }
 
     private static Map<String, String> adopted(String manifest, Optional<ProcessId> process) throws IOException {
-        return ProgramEnvironment.adopted(ManifestParser.parse(manifest), process, new Processes()).variables();
+        return ProgramEnvironment.adopted(ManifestParser.parse(manifest), process, new Processes())
+                .variables();
     }
 }

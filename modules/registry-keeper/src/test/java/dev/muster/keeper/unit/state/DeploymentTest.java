@@ -143,7 +143,8 @@ final class DeploymentTest {
         host.run(15);
         assertThat(host.steps).doesNotContain(Step.STOP);
         host.run(5);
-        assertOutcome("pid 2 (version v2) is ready; the old process still had open connections when it was stopped" + " (a longer drain gives them more time)");
+        assertOutcome("pid 2 (version v2) is ready; the old process still had open connections when it was stopped"
+                + " (a longer drain gives them more time)");
     }
 
     @Test
@@ -258,8 +259,6 @@ final class DeploymentTest {
 
         assertThat(host.journal.get(1).text()).contains("not ready within", "the probe ready fails: HTTP 404");
     }
-
-    
 
     private void start(String... further) {
         host = new SimulatedHost(seed, manifest("v1", further));

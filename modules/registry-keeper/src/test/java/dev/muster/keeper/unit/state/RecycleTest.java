@@ -66,7 +66,9 @@ final class RecycleTest {
 
         host.assertSettled();
         assertThat(host.listed.version()).isEqualTo("v2");
-        assertThat(host.journal).extracting(Incident::type).containsExactly("DEPLOYMENT_STARTED", "DEPLOYMENT_SUCCEEDED");
+        assertThat(host.journal)
+                .extracting(Incident::type)
+                .containsExactly("DEPLOYMENT_STARTED", "DEPLOYMENT_SUCCEEDED");
     }
 
     @Test
@@ -109,7 +111,8 @@ final class RecycleTest {
 
     @Test
     void daemonCannotBeRecycled() {
-        assertThatThrownBy(() -> ManifestParser.parse(worker("v1", RECYCLE, "pid-file: /run/worker.pid"))).hasMessageContaining("foreground");
+        assertThatThrownBy(() -> ManifestParser.parse(worker("v1", RECYCLE, "pid-file: /run/worker.pid")))
+                .hasMessageContaining("foreground");
     }
 
     @Test
@@ -138,6 +141,7 @@ final class RecycleTest {
     }
 
     private static String worker(String version, String... further) {
-        return "argv: [/opt/worker]\nregister: {service: orders, version: " + version + ", endpoints: {http: {host: h, port: auto}}}\n" + String.join("\n", further);
+        return "argv: [/opt/worker]\nregister: {service: orders, version: " + version
+                + ", endpoints: {http: {host: h, port: auto}}}\n" + String.join("\n", further);
     }
 }

@@ -151,7 +151,11 @@ final class SimulatedHost {
         UnitFile.Content stored = JSON.fromJson(file, UnitFile.Content.class);
         journal.addAll(UnfinishedIncidents.missing(journal, Map.of("orders", stored), now.toEpochMilli()));
         machine = new UnitStateMachine(
-                manifest, ManifestOrigin.FILE, stored, new HostFacts("boot", MEMORY, () -> availableMemory, random), now);
+                manifest,
+                ManifestOrigin.FILE,
+                stored,
+                new HostFacts("boot", MEMORY, () -> availableMemory, random),
+                now);
         for (UnitProcess process : machine.processes()) {
             if (programs.containsKey(process.start())) {
                 process.identified(id(process));
@@ -180,10 +184,10 @@ final class SimulatedHost {
     }
 
     void exit(UnitProcess process) {
- exit(process, CRASH);
- }
+        exit(process, CRASH);
+    }
 
- void exit(UnitProcess process, Exit exit) {
+    void exit(UnitProcess process, Exit exit) {
         if (programs.remove(process.start()) != null) {
             machine.exited(process, exit, now);
         }

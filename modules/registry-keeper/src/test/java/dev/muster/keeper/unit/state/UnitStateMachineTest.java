@@ -389,8 +389,8 @@ final class UnitStateMachineTest {
     }
 
     private UnitStateMachine resume(Manifest manifest, UnitFile.Content stored, boolean runs, String boot) {
-        UnitStateMachine next =
-                new UnitStateMachine(manifest, ManifestOrigin.FILE, stored, new HostFacts(boot, 0, () -> 0, new Random(1)), now);
+        UnitStateMachine next = new UnitStateMachine(
+                manifest, ManifestOrigin.FILE, stored, new HostFacts(boot, 0, () -> 0, new Random(1)), now);
         if (runs) {
             next.adopted(next.serving());
         } else if (next.serving().phase() != Phase.DOWN) {
