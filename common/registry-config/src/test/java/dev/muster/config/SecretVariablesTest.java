@@ -12,6 +12,8 @@ final class SecretVariablesTest {
     @CsvSource(textBlock = """
             APP_ENV, local
             QUEUE, database
+            APP_NAME, shop
+            LOG_FORMAT, json
             SPRING_PROFILES_ACTIVE, production
             DB_PORT, 3306
             READ_TIMEOUT, 5000ms

@@ -59,7 +59,7 @@ public record ProbeHeaders(Map<String, String> values) {
                         "an invalid value (expected: one line of 1 to " + MAX_VALUE_CHARS
                                 + " printable ASCII characters)");
             } else {
-                commands.checkVariables(headers, name, value);
+                commands.checkAddress(headers, name, value);
             }
             seen.add(lowerCase);
         });

@@ -9,6 +9,7 @@ import dev.muster.keeper.unit.context.KeeperContext;
 import dev.muster.keeper.unit.lifecycle.ManifestOrigin;
 import dev.muster.keeper.unit.store.UnitFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * is unchanged; the host lacks something   -                gets the file, and retries its start
  * is changed; the host lacks something     gets the file    keeps its last good manifest until the host has everything
  * is invalid or not trusted                is invalid       keeps its last good manifest
- * is missing                               -                is left alone
+ * is missing                               -                is left alone until the same file appears
  * </pre>
  *
  * <p>A changed file that names a missing program may be a typing error that {@code apply} has refused, or a release on a disk that is
@@ -46,7 +47,8 @@ public final class Startup {
     private final KeeperContext context;
     private final Path states;
     private final HostUnits units;
-    private final Manifests parsed;
+    private final boolean hasDirectory;
+private final Manifests parsed;
     private final Manifests checked;
 
     /** The files that are loaded as soon as the host allows it, unless they are changed or deployed before. */
@@ -62,7 +64,8 @@ public final class Startup {
         this.units = units;
         this.context = context;
         this.states = context.data().resolve("units");
-        this.parsed = Manifests.parse(directory, host);
+        this.hasDirectory = Files.exists(directory);
+this.parsed = Manifests.parse(directory, host);
         this.checked = Manifests.read(directory, host);
     }
 
@@ -100,7 +103,9 @@ public final class Startup {
 
     private void resumeLeftover(String name, Map<String, String> problems) {
         String manifest = units.lastManifest(name).name();
-        String problem = problems.get(manifest);
+        String problem = hasDirectory ? problems.get(manifest) : directory + " does not exist";
+ // The file may be on a disk that is mounted later.
+ units.storedManifest(name).ifPresent(deferred::add);
         if (UnitFile.isRemoved(states, name)) {
             units.recover(name).ifPresent(Unit::remove);
         } else if (problem != null) {
@@ -112,7 +117,7 @@ public final class Startup {
         } else {
             units.markInvalid(
                     name,
-                    "its manifest is missing, so its running process is not supervised "
+                    "its manifest is missing, so it is not supervised or started "
                             + "(restore the manifest and run 'muster keeper apply', or remove the unit "
                             + "with --prune)");
         }
@@ -164,11 +169,10 @@ public final class Startup {
     }
 
     private void loadDeferred(Manifests current) {
-        List<Manifest> due = deferred.stream()
-                .filter(current.units()::contains)
+        List<Manifest> due = current.units().stream().filter(this::isAwaited)
                 .filter(file -> units.named(file.name()).stream().allMatch(unit -> fits(file, unit)))
                 .toList();
-        deferred.removeAll(due);
+        deferred.removeIf(each -> due.stream().anyMatch(file -> file.unit().equals(each.unit())));
         for (Manifest file : due) {
             units.find(file.unit()).ifPresentOrElse(unit -> load(unit, file), () -> add(file));
         }
@@ -177,7 +181,12 @@ public final class Startup {
         }
     }
 
-    /** Only a rollout can add or remove the process of a supervised unit. */
+    /** A unit that is added with the file of its failed deployment keeps its former manifest. */
+ private boolean isAwaited(Manifest file) {
+ return deferred.contains(file) || (units.leftovers().contains(file.unit()) && UnitFile.withholds(states, file.unit(), file));
+ }
+
+ /** Only a rollout can add or remove the process of a supervised unit. */
     private static boolean fits(Manifest file, Unit unit) {
         return unit.manifest().hasProcess() == file.hasProcess();
     }

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 final class HostSeedsTest {
     private static final List<String> UNITS = List.of("job", "web-1", "web-2");
+ private static final List<Fault> FAULTS = List.of(Fault.values());
 
     private enum Fault {
         REBOOT,
@@ -72,7 +73,7 @@ final class HostSeedsTest {
             for (int round = 0; round < 4; round++) {
                 for (int step = 0; step < 15; step++) {
                     inject(
-                            Fault.values()[random.nextInt(Fault.values().length)],
+                            FAULTS.get(random.nextInt(FAULTS.size())),
                             UNITS.get(random.nextInt(UNITS.size())));
                     pass(random.nextInt(4));
                 }

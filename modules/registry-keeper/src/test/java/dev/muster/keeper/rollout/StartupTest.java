@@ -58,6 +58,23 @@ final class StartupTest {
     }
 
     @Test
+    void manifestsMayBeOnADiskThatIsMountedLater() throws IOException {
+        start("");
+        host.delete("manifests");
+        host.reboot();
+        host.run(2);
+        assertThat(versions()).containsExactly("v1");
+
+        host.write("manifests/.empty-mount-point");
+        host.reboot();
+        host.run(2);
+        assertThat(versions()).isEmpty();
+        define("v1", "");
+        host.run(8);
+        assertThat(versions()).containsExactly("v1");
+    }
+
+    @Test
     void applyDoesNotWaitForTheNextRetry() throws IOException {
         host.delete("secrets");
         start("restart: {backoff: 1h, most: 1h}");
