@@ -30,6 +30,10 @@ record PostedCheck(ConsulEntry.Check check, int removalMillis, Optional<PostedPr
 
     static final String CRITICAL_TIME = "DeregisterCriticalServiceAfter";
 
+    /** The advice for a client that sends no heartbeats. */
+    private static final String USE_CHECKER = "start muster checker and add one check by HTTP, TCP or GRPC; with Stork,"
+            + " set health-check-url to an absolute URL";
+
     private static final String TTL = "TTL";
     /** The fields that make a check one that Consul runs. */
     private static final List<String> OTHER_KINDS = List.of(
@@ -113,7 +117,7 @@ record PostedCheck(ConsulEntry.Check check, int removalMillis, Optional<PostedPr
                                         ? ""
                                         : ", and checkers run only a single check by HTTP, TCP or GRPC (it has "
                                                 + checks.size() + ": " + kinds + ")")
-                                + "; " + USE_TTL));
+                                + "; " + USE_TTL + "; or " + USE_CHECKER));
         Fields check = checks.get(0);
         String id = check.text("CheckID").orElse("service:" + serviceId);
         return new PostedCheck(

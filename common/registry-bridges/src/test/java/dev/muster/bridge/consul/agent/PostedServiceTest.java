@@ -76,6 +76,8 @@ final class PostedServiceTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             'Check':null                         | no check with a TTL; add a check
+            'Check':{}                           | add one check by HTTP, TCP or GRPC
+            'Check':{}                           | with Stork, set health-check-url to an absolute URL
             'Check':{'Args':['true']}            | only a single check by HTTP, TCP or GRPC (it has 1: Args)
             'Check':{'TCP':'h:1'},'Checks':[{'TCP':'h:2'}]        | (it has 2: TCP)
             'Check':{'TCP':'h:1','GRPC':'h:2'}                    | (it has 1: TCP, GRPC)
