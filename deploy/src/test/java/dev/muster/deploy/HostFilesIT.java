@@ -81,6 +81,7 @@ final class HostFilesIT {
                     .content()
                     .contains("Wants=network-online.target", "After=network-online.target", "StartLimitIntervalSec=0");
         }
+        assertThat(host.resolve("muster-keeper.service")).content().contains("After=nss-user-lookup.target");
         Path users = copy("systemd/muster.sysusers", "muster.conf");
         Result result = Script.run(host, Map.of(), "systemd-sysusers", "--root=" + host, users.toString());
         assertThat(result.code()).as(result.text()).isZero();
