@@ -12,6 +12,7 @@ import dev.muster.client.ServiceInstance;
 import dev.muster.support.Child;
 import dev.muster.testing.KeeperHost;
 import dev.muster.testing.Programs;
+import dev.muster.testing.Release;
 import dev.muster.testing.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -81,7 +82,12 @@ final class SmallService {
 
     /** Starts a keeper, and waits until the service has an instance. */
     Child keep(TestCluster cluster, String... flags) {
+        return keep(Release.current(), cluster, flags);
+    }
+
+    Child keep(Release release, TestCluster cluster, String... flags) {
         Child keeper = host.keeper(
+                release,
                 cluster,
                 Stream.concat(Stream.of("--host=" + name, ports), Stream.of(flags))
                         .toArray(String[]::new));

@@ -33,6 +33,15 @@ record Versions(KeeperHost host) {
                 .toList();
     }
 
+    /** Returns the id of a process of this version, and fails if there is none. */
+    long pid(String version) {
+        return ProcessHandle.allProcesses()
+                .filter(process -> workingDirectory(process).anyMatch(root().resolve(version)::equals))
+                .findFirst()
+                .orElseThrow()
+                .pid();
+    }
+
     private Path root() {
         return host.folder().resolve("opt");
     }
