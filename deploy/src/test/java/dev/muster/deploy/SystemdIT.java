@@ -47,6 +47,27 @@ final class SystemdIT {
             systemctl enable --now muster-server muster-keeper
             """;
 
+    /** A web server that gets its port from a file in /run, which a service writes 20 s after each boot. */
+    private static final String INSTALL_SHOP = """
+            echo PORT=8081 >/srv/shop.env
+            cp /srv/shop.env /run/shop.env
+            cat >/etc/systemd/system/secrets.service <<'END'
+            [Service]
+            ExecStart=/bin/sh -c 'sleep 20; cp /srv/shop.env /run/shop.new; mv /run/shop.new /run/shop.env'
+            [Install]
+            WantedBy=multi-user.target
+            END
+            systemctl enable secrets
+            cat >/etc/muster/keeper/shop.yaml <<'END'
+            argv: [/bin/sh, -c, 'exec /usr/bin/python3 -m http.server --bind 127.0.0.1 "$PORT"']
+            folder: /srv
+            environment-file: /run/shop.env
+            register: {service: shop, endpoints: {http: {host: 127.0.0.1, port: 8081}}}
+            ready: {http: 'http://127.0.0.1:8081/', timeout: 5s}
+            END
+            muster keeper apply
+            """;
+
     private static final String STARTED = "started as muster\n";
     private static final String STOPPED = "stopped, nodes: 1\n";
 
@@ -97,6 +118,27 @@ final class SystemdIT {
 
         end("poweroff");
         assertThat(rack.read(HOST, DIARY)).isEqualTo((STARTED + STOPPED).repeat(3));
+    }
+
+    @Test
+    void unitServesAlthoughItsSecretsArriveAfterTheBoot() throws Exception {
+        awaitListed();
+        run(INSTALL_SHOP);
+        end("reboot");
+
+        boot();
+        await("the keeper knows the unit before the file exists")
+                .atMost(RackCluster.SOON)
+                .pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(() -> run("muster keeper ps | grep shop; test ! -e /run/shop.env"));
+        await("the file exists").atMost(RackCluster.SOON).untilAsserted(() -> run("test -e /run/shop.env"));
+
+        await("the unit serves and is listed")
+                .atMost(Duration.ofSeconds(35))
+                .pollInterval(Duration.ofMillis(500))
+                .untilAsserted(() -> assertThat(run("curl -fsS http://127.0.0.1:8081/; muster services get shop"))
+                        .contains("127.0.0.1:8081"));
+        assertThat(run("pgrep --count --uid muster python3")).isEqualTo("1\n");
     }
 
     private void boot() throws Exception {
