@@ -105,7 +105,8 @@ final class ApplyBehindProxiesTest {
     /** The block below the heading of a proxy, and the drain from its row in the table of callers. */
     private record Recipe(String settings, String drain) {
         static Recipe read(String page, String proxy) throws IOException {
-            String settings = find("using/" + page, "# " + proxy + "\n\n```text\n([^`]+)```").group(1);
+            String settings = find("using/" + page, "# " + proxy + "\n\n```text\n([^`]+)```")
+                    .group(1);
             Matcher row = find("operating/keeper-deploy.md", "\\| \\[" + proxy + " .* \\| `(.+)` \\| `(.+)` \\|");
             assertThat(settings).as("%s agrees with the table", page).contains(row.group(1));
             return new Recipe(settings, row.group(2));

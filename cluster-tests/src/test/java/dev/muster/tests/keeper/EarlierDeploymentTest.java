@@ -110,7 +110,8 @@ final class EarlierDeploymentTest {
     private Child keepFirstVersion(TestCluster cluster, String... further) throws IOException {
         app.define("v1", further);
         Child keeper = app.keep(earlier, cluster, LEASE);
-        await("the claim is stored").until(() -> host.unitState(app.unit().name()).contains("@"));
+        await("the claim is stored")
+                .until(() -> host.unitState(app.unit().name()).contains("@"));
         return keeper;
     }
 
@@ -120,7 +121,8 @@ final class EarlierDeploymentTest {
         app.apply("v2", overlap, drain);
         await("the new process is stored")
                 .ignoreExceptions()
-                .until(() -> host.unitState(app.unit().name()).contains("\"pid\":" + app.versions().pid("v2")));
+                .until(() -> host.unitState(app.unit().name())
+                        .contains("\"pid\":" + app.versions().pid("v2")));
         keeper.kill();
     }
 

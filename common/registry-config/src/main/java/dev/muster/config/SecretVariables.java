@@ -24,7 +24,8 @@ public final class SecretVariables {
             Kind.of("port|pgport|addr|address|listen|bind", ":?\\d{1,5}"),
             Kind.of("timeout|interval|ttl|size|limit", "\\d{1,9}(?i:ms|[smhd]|[kmg]i?b?)?"),
             Kind.of(
-                    "env|environment|profile|profiles.active|mode|level|host|driver|connection|cache|queue" + "|role|format|(?:app|application|service).name",
+                    "env|environment|profile|profiles.active|mode|level|host|driver|connection|cache|queue"
+                            + "|role|format|(?:app|application|service).name",
                     "[A-Za-z][a-z]{0,11}"));
 
     private record Kind(Pattern name, Pattern value) {

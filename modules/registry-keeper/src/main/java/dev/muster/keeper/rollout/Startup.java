@@ -48,7 +48,7 @@ public final class Startup {
     private final Path states;
     private final HostUnits units;
     private final boolean hasDirectory;
-private final Manifests parsed;
+    private final Manifests parsed;
     private final Manifests checked;
 
     /** The files that are loaded as soon as the host allows it, unless they are changed or deployed before. */
@@ -65,7 +65,7 @@ private final Manifests parsed;
         this.context = context;
         this.states = context.data().resolve("units");
         this.hasDirectory = Files.exists(directory);
-this.parsed = Manifests.parse(directory, host);
+        this.parsed = Manifests.parse(directory, host);
         this.checked = Manifests.read(directory, host);
     }
 
@@ -104,8 +104,8 @@ this.parsed = Manifests.parse(directory, host);
     private void resumeLeftover(String name, Map<String, String> problems) {
         String manifest = units.lastManifest(name).name();
         String problem = hasDirectory ? problems.get(manifest) : directory + " does not exist";
- // The file may be on a disk that is mounted later.
- units.storedManifest(name).ifPresent(deferred::add);
+        // The file may be on a disk that is mounted later.
+        units.storedManifest(name).ifPresent(deferred::add);
         if (UnitFile.isRemoved(states, name)) {
             units.recover(name).ifPresent(Unit::remove);
         } else if (problem != null) {
@@ -169,7 +169,8 @@ this.parsed = Manifests.parse(directory, host);
     }
 
     private void loadDeferred(Manifests current) {
-        List<Manifest> due = current.units().stream().filter(this::isAwaited)
+        List<Manifest> due = current.units().stream()
+                .filter(this::isAwaited)
                 .filter(file -> units.named(file.name()).stream().allMatch(unit -> fits(file, unit)))
                 .toList();
         deferred.removeIf(each -> due.stream().anyMatch(file -> file.unit().equals(each.unit())));
@@ -182,11 +183,12 @@ this.parsed = Manifests.parse(directory, host);
     }
 
     /** A unit that is added with the file of its failed deployment keeps its former manifest. */
- private boolean isAwaited(Manifest file) {
- return deferred.contains(file) || (units.leftovers().contains(file.unit()) && UnitFile.withholds(states, file.unit(), file));
- }
+    private boolean isAwaited(Manifest file) {
+        return deferred.contains(file)
+                || (units.leftovers().contains(file.unit()) && UnitFile.withholds(states, file.unit(), file));
+    }
 
- /** Only a rollout can add or remove the process of a supervised unit. */
+    /** Only a rollout can add or remove the process of a supervised unit. */
     private static boolean fits(Manifest file, Unit unit) {
         return unit.manifest().hasProcess() == file.hasProcess();
     }

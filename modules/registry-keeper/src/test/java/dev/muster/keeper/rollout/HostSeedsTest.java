@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 final class HostSeedsTest {
     private static final List<String> UNITS = List.of("job", "web-1", "web-2");
- private static final List<Fault> FAULTS = List.of(Fault.values());
+    private static final List<Fault> FAULTS = List.of(Fault.values());
 
     private enum Fault {
         REBOOT,
@@ -72,9 +72,7 @@ final class HostSeedsTest {
             pass(5);
             for (int round = 0; round < 4; round++) {
                 for (int step = 0; step < 15; step++) {
-                    inject(
-                            FAULTS.get(random.nextInt(FAULTS.size())),
-                            UNITS.get(random.nextInt(UNITS.size())));
+                    inject(FAULTS.get(random.nextInt(FAULTS.size())), UNITS.get(random.nextInt(UNITS.size())));
                     pass(random.nextInt(4));
                 }
                 recover();
