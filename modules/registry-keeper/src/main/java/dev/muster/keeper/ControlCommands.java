@@ -210,7 +210,8 @@ final class ControlCommands {
     private JsonObject stop(JsonObject request) {
         Unit unit = units.recover(requiredText(request, "unit")).orElseGet(() -> unit(request));
         unit.stop();
-        JsonObject answer = message(unit.unit() + " is stopped, and stays so");
+        JsonObject answer =
+                message(unit.unit() + (unit.storageProblem().isEmpty() ? " is stopped, and stays so" : " is stopped"));
         answer.addProperty("longestMillis", unit.maxStopTime().toMillis());
         unit.storageProblem()
                 .ifPresent(problem -> answer.addProperty(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper;
 
+import dev.muster.config.FileProblem;
 import dev.muster.config.Values;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -76,10 +77,14 @@ public final class Main {
             }
             Keeper keeper = Keeper.start(config);
             Path pidFile = config.data().resolve(Daemon.PID_FILE);
-            Files.writeString(pidFile, ProcessHandle.current().pid() + "\n");
+            Optional<String> problem = writePid(pidFile);
+            problem.ifPresent(reason -> LOG.error("cannot write {}, and will try again: {}", pidFile, reason));
             Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(keeper, config, shutsDown), "muster-stop"));
             LOG.info("supervising the units in {}; the state is in {}", config.manifests(), config.data());
-            waitForever(watched ? Optional.of(Daemon.ofCurrentProcess(config.data())) : Optional.empty());
+            waitForever(
+                    watched ? Optional.of(Daemon.ofCurrentProcess(config.data())) : Optional.empty(),
+                    pidFile,
+                    problem.isEmpty());
         } catch (KeeperException e) {
             LOG.error("{}", e.getMessage());
             exit(ExitCode.DATA_IN_USE);
@@ -93,11 +98,26 @@ public final class Main {
         }
     }
 
+    /** Returns the problem, if there is one. The units need their keeper even if its disk is full. */
+    private static Optional<String> writePid(Path file) {
+        try {
+            Files.writeString(file, ProcessHandle.current().pid() + "\n");
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(FileProblem.reason(e));
+        }
+    }
+
     /** Keeps the main thread alive until the process ends. */
-    private static void waitForever(Optional<Daemon> background) throws InterruptedException {
+    private static void waitForever(Optional<Daemon> background, Path pidFile, boolean hasPidFile)
+            throws InterruptedException {
+        boolean isWritten = hasPidFile;
         CountDownLatch never = new CountDownLatch(1);
         do {
             background.ifPresent(Daemon::replaceEndedShell);
+            if (!isWritten) {
+                isWritten = writePid(pidFile).isEmpty();
+            }
         } while (!never.await(1, TimeUnit.SECONDS));
     }
 

@@ -468,6 +468,22 @@ final class UnitKeeperTest {
     }
 
     @Test
+    @Tag("system")
+    void keeperStartsWithoutItsPidFileAndWritesItLater() throws Exception {
+        Path pidFile = Files.createDirectories(host.data().resolve("keeper.pid"));
+        host.unit("orders", SLEEP);
+        host.startProcess();
+        await().atMost(TestHost.TIMEOUT)
+                .untilAsserted(() -> assertThat(host.data().resolveSibling("keeper.log"))
+                        .content()
+                        .contains("keeper.pid"));
+        Files.delete(pidFile);
+
+        await().until(() -> host.daemon().isPresent());
+        host.awaitReady("orders");
+    }
+
+    @Test
     void unitWhoseManifestIsGoneIsShownAndItsProcessLeftAlone() throws Exception {
         host.unit("orders", SLEEP);
         host.start();
@@ -477,7 +493,9 @@ final class UnitKeeperTest {
         String manifest = Files.readString(file);
         Files.delete(file);
         host.start();
-        assertThat(host.status("orders").get("note").getAsString()).startsWith("its manifest is missing");
+        assertThat(host.status("orders").get("note").getAsString())
+                .startsWith("its manifest is missing")
+                .contains("pid " + pid);
         assertThat(TestHost.isAlive(pid)).isTrue();
         host.stop();
         host.unit("orders", manifest);

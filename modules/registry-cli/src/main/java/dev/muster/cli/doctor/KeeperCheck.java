@@ -39,6 +39,12 @@ record KeeperCheck(Installation.Keeper keeper) implements DoctorCheck {
         for (JsonObject unit : UnitView.units(state)) {
             String name = UnitView.text(unit, "unit");
             growth(unit, name).ifPresent(findings::add);
+            if (UnitView.text(unit, "undefined").equals("true")) {
+                findings.add(Finding.note(
+                        SUBJECT,
+                        "the keeper still has the unit " + name + ", which no manifest defines",
+                        "remove it with 'muster keeper apply --prune'"));
+            }
             String note = UnitView.text(unit, "note");
             if (UnitView.text(unit, "unsaved").equals("true")) {
                 findings.add(Finding.warning(

@@ -251,6 +251,20 @@ final class DoctorTest {
     }
 
     @Test
+    void unitsWithUnsavedStateOrWithoutAManifest() {
+        host.keeper = () -> Optional.of(JsonParser.parseString("""
+                {"units": [
+                  {"unit": "job", "wanted": false, "unsaved": true, "note": "its state cannot be written"},
+                  {"unit": "web", "wanted": true, "undefined": true}]}
+                """).getAsJsonObject());
+
+        assertThat(String.join("\n", host.examine()))
+                .contains(
+                        "warning: the unit job of the keeper: its state cannot be written",
+                        "note: the keeper still has the unit web");
+    }
+
+    @Test
     void unusableDataFolder() throws IOException {
         Files.setPosixFilePermissions(host.data, PosixFilePermissions.fromString("rwxr-xr-x"));
         finds("problem: other users have access to the data folder " + host.data, "run 'chmod 700 " + host.data);

@@ -26,6 +26,9 @@ final class RouteFile {
     private final Path file;
     private final Path acceptedCopy;
 
+    /** The accepted content while its copy cannot be written. Routes have to follow the registry even if the keeper's disk is full. */
+    private Optional<String> unsaved = Optional.empty();
+
     private RouteFile(Path file, Path acceptedCopy) {
         this.file = file;
         this.acceptedCopy = acceptedCopy;
@@ -49,6 +52,9 @@ final class RouteFile {
 
     /** The last accepted content; empty if there is none or the copy is damaged. */
     Optional<String> accepted() throws IOException {
+        if (unsaved.isPresent()) {
+            return unsaved;
+        }
         try {
             return ChecksummedFile.read(acceptedCopy);
         } catch (DamagedFileException e) {
@@ -69,15 +75,29 @@ final class RouteFile {
 
     /** Saves the offered content as accepted. */
     void accept(String text, Instant confirmedAt) throws IOException {
-        ChecksummedFile.replace(acceptedCopy, text);
-        confirm(confirmedAt);
+        try {
+            ChecksummedFile.replace(acceptedCopy, text);
+            Files.setLastModifiedTime(acceptedCopy, FileTime.from(confirmedAt));
+            unsaved = Optional.empty();
+        } catch (IOException e) {
+            if (unsaved.isEmpty()) {
+                LOG.warn("cannot save a copy of {}: {}", file, e.toString());
+            }
+            unsaved = Optional.of(text);
+            // The next keeper would restore an outdated copy.
+            Files.deleteIfExists(acceptedCopy);
+        }
     }
 
     /** Restores the last accepted content, and saves the rejected content next to the keeper's copy. */
     void reject(String text) throws IOException {
-        DurableFile.replace(
-                acceptedCopy.resolveSibling(acceptedCopy.getFileName() + ".refused"),
-                text.getBytes(StandardCharsets.UTF_8));
+        try {
+            DurableFile.replace(
+                    acceptedCopy.resolveSibling(acceptedCopy.getFileName() + ".refused"),
+                    text.getBytes(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            LOG.warn("cannot save the rejected content of {}: {}", file, e.toString());
+        }
         Optional<String> previous = accepted();
         if (previous.isPresent()) {
             offer(previous.get());
@@ -88,6 +108,10 @@ final class RouteFile {
 
     /** Saves the time at which the registry confirmed the content again. */
     void confirm(Instant confirmedAt) throws IOException {
+        if (unsaved.isPresent()) {
+            accept(unsaved.get(), confirmedAt);
+            return;
+        }
         Files.setLastModifiedTime(acceptedCopy, FileTime.from(confirmedAt));
     }
 

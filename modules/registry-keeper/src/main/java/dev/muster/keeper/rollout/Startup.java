@@ -117,7 +117,11 @@ public final class Startup {
         } else {
             units.markInvalid(
                     name,
-                    "its manifest is missing, so it is not supervised or started "
+                    "its manifest is missing, so "
+                            + UnitFile.processOf(states, name)
+                                    .filter(context.processes()::isAlive)
+                                    .map(id -> "its running process, pid " + id.pid() + ", is not supervised ")
+                                    .orElse("it is not started ")
                             + "(restore the manifest and run 'muster keeper apply', or remove the unit "
                             + "with --prune)");
         }

@@ -42,6 +42,23 @@ final class RouteFileTest {
         assertThat(folder.resolve("proxy.conf")).hasContent(ROUTES);
     }
 
+    @Test
+    void routesFollowTheRegistryWhileTheCopyCannotBeWritten() throws IOException {
+        RouteFile file = open();
+        file.accept("former", CONFIRMED);
+        Path obstacle = Files.createDirectories(folder.resolve(".copy.new/obstacle"));
+        file.offer(ROUTES);
+        file.accept(ROUTES, CONFIRMED);
+        file.offer("server nonsense");
+        file.reject("server nonsense");
+
+        assertThat(open().accepted()).isEmpty();
+        assertThat(folder.resolve("proxy.conf")).hasContent(ROUTES);
+        Files.delete(obstacle);
+        file.confirm(CONFIRMED);
+        assertThat(open().accepted()).contains(ROUTES);
+    }
+
     private RouteFile open() throws IOException {
         return RouteFile.open(folder.resolve("proxy.conf"), folder.resolve("copy"));
     }

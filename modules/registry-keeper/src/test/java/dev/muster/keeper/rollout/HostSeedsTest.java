@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Random faults of a host. When they end, each unit that nobody has stopped has one process and is listed, even if its file is invalid. */
-@Tag("integration")
+@Tag("system")
 final class HostSeedsTest {
     private static final List<String> UNITS = List.of("job", "web-1", "web-2");
     private static final List<Fault> FAULTS = List.of(Fault.values());
@@ -48,7 +48,7 @@ final class HostSeedsTest {
                         new History(host, new SplittableRandom(seed)).run();
                     }
                 })
-                .run(Scale.of(6, 300));
+                .run(Scale.of(12, 200));
     }
 
     private static final class History {

@@ -166,7 +166,7 @@ public final class UnitPrograms {
             Files.deleteIfExists(outputFile);
             int exitCode = run(manifest.check(), outputFile);
             byte[] output = Files.exists(outputFile) ? readBeginning(outputFile) : new byte[0];
-            Files.write(log, output, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            appendToLog(output);
             String line = secrets.hideIn(new String(output, StandardCharsets.UTF_8))
                     .strip()
                     .replaceAll("\\s*\\n\\s*", "; ");
@@ -174,6 +174,16 @@ public final class UnitPrograms {
                     exitCode, line.length() > MAX_REASON_CHARS ? line.substring(0, MAX_REASON_CHARS) : line);
         } catch (IOException e) {
             return new Routes.Check(-1, FileProblem.reason(e));
+        }
+    }
+
+    /** A full disk does not change the result of a check. */
+    private void appendToLog(byte[] output) {
+        try {
+            Files.write(log, output, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        } catch (IOException e) {
+            LOG.warn(
+                    "{}: cannot append the output of the check to its log: {}", manifest.unit(), FileProblem.reason(e));
         }
     }
 

@@ -7,6 +7,7 @@ import dev.muster.keeper.disk.ChecksummedFile;
 import dev.muster.keeper.disk.DamagedFileException;
 import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.process.ProcessId;
 import dev.muster.keeper.unit.deployment.Deployment;
 import dev.muster.keeper.unit.healing.MemoryRecord;
 import dev.muster.keeper.unit.lifecycle.ProcessRecord;
@@ -172,6 +173,11 @@ public final class UnitFile {
     /** The slot of the log that a unit had last. */
     public static int logSlotOf(Path folder, String unit) {
         return peek(folder, unit).serving().slot();
+    }
+
+    /** The process that served last. */
+    public static Optional<ProcessId> processOf(Path folder, String unit) {
+        return Optional.ofNullable(peek(folder, unit).memo().process());
     }
 
     /** The allocated ports of both processes of a unit. */
