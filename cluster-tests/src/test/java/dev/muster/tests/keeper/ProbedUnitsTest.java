@@ -12,6 +12,7 @@ import dev.muster.testing.ClusterTest;
 import dev.muster.testing.KeeperHost;
 import dev.muster.testing.TestCluster;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -46,7 +47,7 @@ final class ProbedUnitsTest {
 
     @BeforeEach
     void start() throws IOException {
-        application = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        application = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         application.createContext("/", this::answer);
         application.start();
         host.manifest("proxy", """
