@@ -3,7 +3,6 @@ package dev.muster.keeper.edge;
 
 import dev.muster.client.Endpoint;
 import dev.muster.client.ServiceInstance;
-import dev.muster.config.TextFile;
 import dev.muster.keeper.manifest.FilePermissionCheck;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -55,7 +54,7 @@ public final class RouteTemplate {
             throw new IOException("template: " + distrust.get());
         }
         try {
-            return new RouteTemplate(TextFile.read(file.get()));
+            return new RouteTemplate(FilePermissionCheck.read(file.get()));
         } catch (IOException e) {
             throw new IOException("template: " + file.get() + ": " + e.getMessage(), e);
         }

@@ -90,7 +90,10 @@ public final class EnvironmentFile {
             throw new IOException(file + " (expected: a regular file of up to " + MAX_BYTES + " bytes)");
         }
         try {
-            return of(isConfined ? TextFile.decode(ForeignFiles.readForUnit(file, MAX_BYTES)) : TextFile.read(file));
+            return of(
+                    isConfined
+                            ? TextFile.decode(ForeignFiles.readForUnit(file, MAX_BYTES))
+                            : FilePermissionCheck.read(file));
         } catch (IOException e) {
             throw new IOException(file + ": " + e.getMessage(), e);
         }

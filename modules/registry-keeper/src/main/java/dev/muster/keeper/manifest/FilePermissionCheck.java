@@ -2,6 +2,8 @@
 package dev.muster.keeper.manifest;
 
 import dev.muster.config.FileProblem;
+import dev.muster.config.TextFile;
+import dev.muster.keeper.rights.ForeignFiles;
 import dev.muster.keeper.rights.ResolvedPath;
 import dev.muster.keeper.rights.UserIds;
 import java.io.IOException;
@@ -15,13 +17,27 @@ import java.util.Set;
 
 /**
  * Checks that only trusted users can modify a file, because the keeper executes its content. Compares numeric user ids,
- * because users in containers often have no name. For root, the check includes the target of each link and all parent
- * directories, so nobody else can replace the file between the check and the read. Stateless.
+ * because users in containers often have no name. For root, the check includes each link, its target and
+ * the directory of the target. Stateless.
  */
 public final class FilePermissionCheck {
     private static final Set<PosixFilePermission> WRITABLE_BY_OTHERS = PosixFilePermissions.fromString("----w--w-");
 
+    private static final int MAX_BYTES = 1 << 20;
+
     private FilePermissionCheck() {}
+
+    /** Reads a file that has passed the check. The owner of a higher directory cannot substitute another file meanwhile. */
+    public static String read(Path file) throws IOException {
+        if (!UserIds.keeperIsRoot()
+                || ResolvedPath.withContent(file).controlByOthers().isEmpty()) {
+            return TextFile.read(file);
+        }
+        return TextFile.decode(ForeignFiles.readRootOnly(file, MAX_BYTES + 1)
+                .filter(bytes -> bytes.length <= MAX_BYTES)
+                .orElseThrow(() -> new IOException(
+                        "replaced or too large (expected: a file of root with up to " + MAX_BYTES + " bytes)")));
+    }
 
     /** The reason why a file or folder is not trusted; empty if it is. */
     public static Optional<String> problem(Path path) {
@@ -53,12 +69,15 @@ public final class FilePermissionCheck {
     }
 
     private static Optional<String> ofWholePath(Path path, int user) throws IOException {
-        return user == UserIds.ROOT
-                ? ResolvedPath.withContent(path)
-                        .controlByOthers()
-                        .map(reason -> path + ": " + reason
-                                + " (expected: a path that only root can change); move it, or use chown and chmod")
-                : Optional.empty();
+        if (user != UserIds.ROOT || Files.isDirectory(path)) {
+            return Optional.empty();
+        }
+        Optional<String> control = ResolvedPath.withContent(path).controlByOthers();
+        return control.isEmpty() || ForeignFiles.readRootOnly(path, 0).isPresent()
+                ? Optional.empty()
+                : Optional.of(
+                        path + ": " + control.get()
+                                + " (expected: a file, a directory and links that only root can change); move it, or use chown and chmod");
     }
 
     /** The effective user id of this process. */

@@ -143,7 +143,7 @@ public record Manifests(
                 problems.add(Files.size(file) + " bytes (expected: up to " + MAX_FILE_BYTES + ")");
             }
             ManifestException.throwIfAny(problems);
-            return ManifestReader.read(unit, host, TextFile.read(file), hostFiles, problems);
+            return ManifestReader.read(unit, host, FilePermissionCheck.read(file), hostFiles, problems);
         } catch (UnreadableFileException e) {
             problems.add(e);
             throw new ManifestException(problems.lines());

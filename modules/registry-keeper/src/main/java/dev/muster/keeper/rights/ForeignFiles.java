@@ -11,6 +11,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Uses files whose path a unit's user may control. A keeper that runs as root opens only regular files, and follows the
@@ -59,6 +60,19 @@ public final class ForeignFiles {
                         + " (expected: a directory of that user); name the real path");
             }
             return readAndClose(directory.read(target.name()), maxBytes);
+        }
+    }
+
+    /**
+     * Reads the beginning of a file of root in a directory of root, to which no link of another user has led. A higher directory may
+     * belong to anyone, such as a checkout in a home directory. Empty if the file is not of that kind.
+     */
+    public static Optional<byte[]> readRootOnly(Path file, int maxBytes) throws IOException {
+        ResolvedPath target = ResolvedPath.of(file);
+        try (PinnedDirectory directory = PinnedDirectory.open(HOST.root, target.directory())) {
+            return target.hasOnlyLinksOf(UserIds.ROOT) && directory.isRootOnly(target.name())
+                    ? Optional.of(readAndClose(directory.read(target.name()), maxBytes))
+                    : Optional.empty();
         }
     }
 

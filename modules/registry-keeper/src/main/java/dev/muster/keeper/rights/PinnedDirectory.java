@@ -17,6 +17,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * An open directory. No operation follows a link, so a user who changes the directory or its parents meanwhile cannot
@@ -68,6 +69,13 @@ final class PinnedDirectory implements Closeable {
         ResolvedPath.Entry entry = ResolvedPath.Entry.of(path.resolve(SELF));
         requireKey(entry.key());
         return entry;
+    }
+
+    /** Whether only root can change this directory, and this file in it. */
+    boolean isRootOnly(Path name) throws IOException {
+        ResolvedPath.Entry file = ResolvedPath.Entry.of(path.resolve(name));
+        return Stream.of(entry(), file).allMatch(each -> each.owner() == UserIds.ROOT && !each.isShared())
+                && file.key().equals(attributes(name).fileKey());
     }
 
     private void requireKey(Object expected) throws IOException {

@@ -22,15 +22,14 @@ final class TrustedPathTest {
     private Path folder;
 
     @Test
-    void targetsOfLinksAndAllParentsCount() throws Exception {
+    void linksTheirTargetsAndTheirDirectoriesCount() throws Exception {
         try (TwoUsers users = new TwoUsers(folder)) {
             Path owned = TwoUsers.give(Files.createFile(folder.resolve("owned")));
             Path shared = TwoUsers.chmod(Files.createDirectory(folder.resolve("shared")), 0775);
             for (Path file : List.of(
                     Files.createSymbolicLink(folder.resolve("direct"), owned),
                     Files.createSymbolicLink(folder.resolve("detour"), users.link("back", users.secret)),
-                    Files.createFile(
-                            Files.createDirectory(users.home.resolve("etc")).resolve("file")),
+                    Files.createFile(users.home.resolve("file")),
                     Files.createFile(shared.resolve("file")))) {
                 assertThatThrownBy(() ->
                                 EnvironmentFile.read(new Manifest.Launch(Optional.empty(), List.of(file), List.of())))
@@ -68,6 +67,19 @@ final class TrustedPathTest {
 
     private static Manifest.Launch launch(String user, Path file) {
         return new Manifest.Launch(Optional.of(user), List.of(file), List.of());
+    }
+
+    @Test
+    void manifestsOfRootMayBeBelowAHomeDirectory() throws Exception {
+        try (TwoUsers users = new TwoUsers(folder)) {
+            Path manifests = Files.createDirectory(users.home.resolve("units"));
+            Files.writeString(manifests.resolve("a.yaml"), "argv: [/bin/true]");
+
+            assertThat(Manifests.read(manifests, "h").units()).hasSize(1);
+            assertThat(Manifests.read(users.link("link", users.home).resolve("units"), "h")
+                            .units())
+                    .isEmpty();
+        }
     }
 
     @Test
