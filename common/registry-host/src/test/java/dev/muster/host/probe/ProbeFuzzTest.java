@@ -60,6 +60,6 @@ final class ProbeFuzzTest implements FuzzTarget {
         channel.pipeline().fireChannelInactive();
         channel.finishAndReleaseAll();
         assertThat(outcomes).singleElement().isNotInstanceOf(ProbeOutcome.Unknown.class);
-        return outcomes.contains(ProbeOutcome.PASSED);
+        return outcomes.get(0) instanceof ProbeOutcome.Passed;
     }
 }
