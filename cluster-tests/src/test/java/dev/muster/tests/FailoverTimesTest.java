@@ -55,7 +55,7 @@ final class FailoverTimesTest {
     }
 
     @Test
-    @Tag("integration")
+    @Tag("system")
     @Timed
     void stoppedLeaderAndFollowerExitWithinTwoSecondsAndWritesContinue(TestCluster cluster) {
         Workload writers = cluster.startWriters(4).awaitMore(100);
@@ -65,7 +65,7 @@ final class FailoverTimesTest {
     }
 
     @Test
-    @Tag("integration")
+    @Tag("system")
     @Timed
     void leaderIsolatedUnderSteadyWritesStepsDownWithinTwoSeconds(TestCluster cluster) {
         cluster.startSteadyWrites(200).awaitMore(200);
@@ -74,7 +74,7 @@ final class FailoverTimesTest {
     }
 
     @Test
-    @Tag("integration")
+    @Tag("system")
     @Timed
     void idleIsolatedLeaderStepsDownWithinTwoSeconds(TestCluster cluster) {
         assertStepsDownInTime(cluster);

@@ -98,7 +98,7 @@ final class RunningCheckerTest {
         return this.<AutoCloseable>closedLater(() -> server.shutdownNow().awaitTermination());
     }
 
-    @Tag("integration")
+    @Tag("system")
     @Tag("timed")
     @ParameterizedTest
     @CsvSource({"tcp, tcp", "http, http", "http, https", "grpc, grpc"})
