@@ -57,4 +57,14 @@ public interface AccessAdmin {
 
     /** Revokes a token or a certificate. This takes effect at once, also for open connections. */
     void revokeCredential(String principal, String id);
+
+    /**
+     * Revokes a token whose principal and id are not known, such as one that has leaked. Takes up to one request for each token
+     * of the cluster.
+     *
+     * @return the principal that the token has identified; empty if the token is unknown or already revoked
+     */
+    default Optional<String> revokeToken(String token) {
+        throw new UnsupportedOperationException("this implementation of AccessAdmin cannot find a token");
+    }
 }

@@ -2,6 +2,7 @@
 package dev.muster.client;
 
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /**
@@ -124,6 +125,16 @@ public interface ClusterAdmin {
     /** Lists the leases of all callers, the oldest first. The stream reads one page at a time. Needs nodes of release 0.6.0. */
     default Stream<LeaseStatus> leases() {
         throw new UnsupportedOperationException("this implementation of ClusterAdmin cannot list leases");
+    }
+
+    /**
+     * Renews a lease once, also that of a session of another process. Needs nodes of release 0.4.0.
+     *
+     * @return the number of instances under the lease; empty if the lease has ended
+     * @throws MusterException with {@link MusterException.Reason#LEASE_UNKNOWN} if the lease belongs to another principal
+     */
+    default OptionalInt renewLease(long lease) {
+        throw new UnsupportedOperationException("this implementation of ClusterAdmin cannot renew a lease");
     }
 
     /**

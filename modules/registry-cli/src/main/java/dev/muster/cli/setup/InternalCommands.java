@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Parameters;
         description = "They need --endpoints, and use only those nodes.")
 public final class InternalCommands {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration FAILOVER_TIMEOUT = Duration.ofSeconds(60);
 
     private final Context context;
 
@@ -69,6 +71,47 @@ public final class InternalCommands {
                     String node,
             @Mixin Expectation expected) {
         return run(client -> cluster(client, expected).awaitSpare(node, expected.timeout()));
+    }
+
+    @Command(name = "admit", header = "Gives principals a role, and a certificate with their name.")
+    int admit(@Parameters(paramLabel = "NAME=ROLE", arity = "1..*", description = "A principal.") List<String> words) {
+        List<Admissions.Wanted> wanted = words.stream().map(Admissions.Wanted::parse).toList();
+        return repeat(client -> admissions(client).admit(wanted));
+    }
+
+    @Command(name = "dismiss", header = "Deletes principals, if they exist.")
+    int dismiss(@Parameters(paramLabel = "NAME", arity = "1..*", description = "A principal.") List<String> names) {
+        return repeat(client -> admissions(client).dismiss(names));
+    }
+
+    @Command(name = "revoke-tokens", header = "Revokes the tokens that files contain.")
+    int revokeTokens(@Parameters(paramLabel = "FILE", arity = "1..*", description = "A file.") List<Path> files) {
+        ExposedTokens tokens = ExposedTokens.in(files, context.console()::printMessage);
+        return repeat(client -> tokens.revoke(client.access()));
+    }
+
+    @Command(name = "retire-keeper", header = "Revokes the certificate that all keepers have shared, unless it is in use.")
+    int retireKeeper() {
+        return repeat(client -> new SharedKeeperCertificate(client, new Waiting(context))
+                .retire()
+                .ifPresent(context.console()::data));
+    }
+
+    @Command(name = "hold", header = "Renews the lease of a keeper while it is restarted.")
+    int hold(
+            @Option(names = "--host", paramLabel = "NAME", description = "As for the keeper. Default: the host's name")
+                    @Nullable
+                    String host)
+            throws IOException {
+        String name = host == null ? LeaseHold.defaultHost() : host;
+        try (FrozenTls tls = FrozenTls.of(context.settings().tls())) {
+            CommandSettings settings = settings(endpoints(), LeaseHold.LEADER_TIMEOUT).with(tls.files());
+            return context.callWithoutDiscovery(settings, client -> {
+                tls.deleteCopies();
+                new LeaseHold(client, name, new Waiting(context), context.console()).run();
+                return ExitCode.OK.number();
+            });
+        }
     }
 
     @Command(name = "train", header = "Creates the load for 'muster archive' on the nodes n1 and n2.")
@@ -137,6 +180,21 @@ public final class InternalCommands {
                 client -> !client.lookup(query).instances().isEmpty());
     }
 
+    private Admissions admissions(MusterClient client) {
+        return new Admissions(client.access(), context.console()::printMessage);
+    }
+
+    /** Runs idempotent work, and repeats it while the cluster has no leader. */
+    private int repeat(Consumer<MusterClient> work) {
+        return run(client -> {
+            new Waiting(context).retry(FAILOVER_TIMEOUT, () -> {
+                work.accept(client);
+                return true;
+            });
+            return true;
+        });
+    }
+
     private int run(Step step) {
         boolean passed = context.callWithoutDiscovery(settings(endpoints()), client -> {
             try {
@@ -160,8 +218,12 @@ public final class InternalCommands {
 
     /** Of the user's settings, only the certificates apply: the namespace and the token may be those of another cluster. */
     private CommandSettings settings(Endpoints endpoints) {
+        return settings(endpoints, REQUEST_TIMEOUT);
+    }
+
+    private CommandSettings settings(Endpoints endpoints, Duration timeout) {
         CommandSettings user = context.settings();
-        return new CommandSettings(endpoints, false, "", user.format(), REQUEST_TIMEOUT, Optional.empty(), user.tls());
+        return new CommandSettings(endpoints, false, "", user.format(), timeout, Optional.empty(), user.tls());
     }
 
     private interface Step {

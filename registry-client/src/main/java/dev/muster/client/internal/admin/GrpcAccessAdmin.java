@@ -9,6 +9,7 @@ import dev.muster.client.AccessRule;
 import dev.muster.client.Credential;
 import dev.muster.client.ExpectedDenial;
 import dev.muster.client.Member;
+import dev.muster.client.MusterException;
 import dev.muster.client.Permission;
 import dev.muster.client.Principal;
 import dev.muster.client.internal.connection.UnaryCalls;
@@ -113,13 +114,17 @@ public final class GrpcAccessAdmin implements AccessAdmin {
         byte[] secret = new byte[TOKEN_BYTES];
         random.nextBytes(secret);
         String token = TOKEN_PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
+        addToken(principal, id, sha256(token), expires);
+        return token;
+    }
+
+    private void addToken(String principal, String id, ByteString hash, Optional<Instant> expires) {
         addCredential(
                 principal,
                 dev.muster.v1.Credential.newBuilder()
                         .setId(id)
-                        .setTokenHash(sha256(token))
+                        .setTokenHash(hash)
                         .setExpiresMillis(expires.map(Instant::toEpochMilli).orElse(0L)));
-        return token;
     }
 
     @Override
@@ -141,6 +146,36 @@ public final class GrpcAccessAdmin implements AccessAdmin {
                 .setRevokeCredential(PrincipalCredential.newBuilder()
                         .setPrincipal(principal)
                         .setCredential(dev.muster.v1.Credential.newBuilder().setId(id))));
+    }
+
+    @Override
+    public Optional<String> revokeToken(String token) {
+        ByteString hash = sha256(token);
+        for (Principal principal : list().principals()) {
+            for (Credential credential : principal.credentials()) {
+                if (credential.certificate().isEmpty() && hasHash(principal.name(), credential, hash)) {
+                    revokeCredential(principal.name(), credential.id());
+                    return Optional.of(principal.name());
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * The registry shows no hashes. But it accepts an existing credential again, without a change, and refuses another one with
+     * the same id. If somebody has just revoked the credential, this adds the hash under its id, which the caller then revokes.
+     */
+    private boolean hasHash(String principal, Credential credential, ByteString hash) {
+        try {
+            addToken(principal, credential.id(), hash, credential.expires());
+            return true;
+        } catch (MusterException e) {
+            if (e.reason() == MusterException.Reason.CONFLICT || e.reason() == MusterException.Reason.NOT_FOUND) {
+                return false;
+            }
+            throw e;
+        }
     }
 
     private void change(ChangeAccessRequest.Builder request) {

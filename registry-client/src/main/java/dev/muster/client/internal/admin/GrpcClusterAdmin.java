@@ -18,6 +18,8 @@ import dev.muster.client.internal.mapping.Pages;
 import dev.muster.v1.AddMemberRequest;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.GetQuotaRequest;
+import dev.muster.v1.KeepAliveRequest;
+import dev.muster.v1.KeepAliveResponse;
 import dev.muster.v1.LeasesGrpc;
 import dev.muster.v1.ListLeasesRequest;
 import dev.muster.v1.ListLeasesResponse;
@@ -32,6 +34,7 @@ import dev.muster.v1.TakeSnapshotRequest;
 import dev.muster.v1.TransferLeadershipRequest;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -148,6 +151,22 @@ public final class GrpcClusterAdmin implements ClusterAdmin {
     public Stream<LeaseStatus> leases() {
         return Pages.stream(this::leasePage, ListLeasesResponse::getLeasesList, ListLeasesResponse::getNextPageToken)
                 .map(ClusterMapper::lease);
+    }
+
+    @Override
+    public OptionalInt renewLease(long lease) {
+        KeepAliveRequest request = KeepAliveRequest.newBuilder().addLeases(lease).build();
+        KeepAliveResponse renewed = blocking.await(calls.writes().idempotent(LeasesGrpc.getKeepAliveMethod(), request));
+        if (renewed.getUnknownCount() > 0) {
+            return OptionalInt.empty();
+        }
+        if (!renewed.hasInstances()) {
+            throw new MusterException(
+                    MusterException.Reason.UNSUPPORTED,
+                    MusterException.Fate.APPLIED,
+                    "the leader does not count the instances of a lease (expected: release 0.4.0 or newer)");
+        }
+        return OptionalInt.of(renewed.getInstances());
     }
 
     private ListLeasesResponse leasePage(String token) {
