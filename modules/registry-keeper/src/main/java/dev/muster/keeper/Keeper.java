@@ -83,6 +83,7 @@ final class Keeper implements AutoCloseable {
         for (String name : List.of("units", "logs", "log-links", "dumps", "routes")) {
             createPrivateFolder(config.data().resolve(name));
         }
+        DefaultUser.announce(config.data(), config.defaultUser());
         LogGuard guard = new LogGuard(config.data().resolve("log-links"), LogRotation.MAX_BYTES);
         logs = new LogRotation(config.data(), guard);
         journal = IncidentJournal.open(config.data());
@@ -232,7 +233,8 @@ final class Keeper implements AutoCloseable {
                 new TreeMap<>(),
                 () -> units.instances(),
                 config.namespace(),
-                !config.endpoints().isEmpty());
+                !config.endpoints().isEmpty(),
+                config.defaultUser());
     }
 
     private static KeeperContext.RegistryAccess registryAccess(

@@ -22,6 +22,7 @@ import java.util.function.Supplier;
  * @param lastPort the last port of the range for units
  * @param token the token that identifies the keeper at the registry; empty for none
  * @param tls the certificates for encrypted connections to the registry; empty for plaintext
+ * @param defaultUser the user of units whose manifest names none; empty for the user of the keeper
  */
 record KeeperConfig(
         Path manifests,
@@ -34,4 +35,5 @@ record KeeperConfig(
         int firstPort,
         int lastPort,
         Optional<Supplier<String>> token,
-        Optional<TlsFiles> tls) {}
+        Optional<TlsFiles> tls,
+        Optional<String> defaultUser) {}

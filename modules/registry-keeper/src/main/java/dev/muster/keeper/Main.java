@@ -30,6 +30,7 @@ public final class Main {
     private static final Logger LOG = LoggerFactory.getLogger(Main.class);
 
     private static final Pattern WRITE_OUT = Pattern.compile("(?:-w|--write-out)(?:=(.*))?");
+    private static final Pattern DEFAULT_USER = Pattern.compile(DefaultUser.OPTION + "(?:=(.*))?");
     private static final Set<String> FORMATS = Set.of("table", "wide", "simple", "json");
 
     private static final String SHUTDOWN_OPTION = "--shutdown-at-exit";
@@ -144,14 +145,16 @@ public final class Main {
 
     private static ExitCode validate(List<String> arguments) {
         List<String> words = new ArrayList<>(arguments);
-        String format = "table";
-        for (int i = 0; i < words.size(); i++) {
-            Matcher option = WRITE_OUT.matcher(words.get(i));
-            if (option.matches()) {
-                words.remove(i);
-                format = option.group(1) != null ? option.group(1) : i < words.size() ? words.remove(i) : "";
-                break;
-            }
+        String format = take(WRITE_OUT, words).orElse("table");
+        Optional<String> defaultUser;
+        try {
+            defaultUser = take(DEFAULT_USER, words)
+                    .map(DefaultUser::parse)
+                    .or(() -> DefaultUser.ofKeeper(
+                            Path.of(System.getenv().getOrDefault("MUSTER_KEEPER_DATA", Options.DEFAULT_DATA))));
+        } catch (IllegalArgumentException e) {
+            System.err.println(e.getMessage());
+            return ExitCode.INVALID;
         }
         if (words.size() != 1 || !FORMATS.contains(format)) {
             System.err.println(Options.HELP);
@@ -159,7 +162,19 @@ public final class Main {
         }
         return new ManifestCheck(
                         utf8(FileDescriptor.out), utf8(FileDescriptor.err), Boolean.getBoolean("muster.terminal"))
-                .check(Path.of(words.get(0)), format);
+                .check(Path.of(words.get(0)), format, defaultUser);
+    }
+
+    /** Removes the first use of an option, and returns its value. */
+    private static Optional<String> take(Pattern name, List<String> words) {
+        for (int i = 0; i < words.size(); i++) {
+            Matcher option = name.matcher(words.get(i));
+            if (option.matches()) {
+                words.remove(i);
+                return Optional.of(option.group(1) != null ? option.group(1) : i < words.size() ? words.remove(i) : "");
+            }
+        }
+        return Optional.empty();
     }
 
     private static PrintStream utf8(FileDescriptor stream) {

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -43,9 +44,9 @@ final class ManifestCheck {
     }
 
     /** Reads a folder or a file and prints the result in one of the formats table, wide, simple and json. */
-    ExitCode check(Path place, String format) {
+    ExitCode check(Path place, String format, Optional<String> defaultUser) {
         try {
-            Manifests manifests = Manifests.read(place, Options.hostName());
+            Manifests manifests = Manifests.read(place, Options.hostName(), defaultUser);
             problems.putAll(manifests.problems());
             manifests.units().forEach(this::checkRegistration);
             manifests.warnings().forEach(err::println);

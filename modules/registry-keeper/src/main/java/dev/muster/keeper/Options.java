@@ -6,6 +6,7 @@ import dev.muster.config.TokenFile;
 import dev.muster.config.Values;
 import dev.muster.config.node.Endpoints;
 import dev.muster.keeper.manifest.NameRules;
+import dev.muster.keeper.rights.UserIds;
 import dev.muster.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,12 +43,17 @@ final class Options {
               --lease DURATION         how long units stay listed while no keeper runs, 1s to 1h (10s)
               --token-file FILE        the token of this keeper (MUSTER_TOKEN_FILE, or the token in MUSTER_TOKEN)
               --ports FIRST-LAST       given to endpoints with port: auto (22000-22999)
+              --default-user NAME      of units that name none, for a keeper that runs as root; all units may then
+                                       bind ports below 1024, and --data is taken over if it belongs to that user
               --shutdown-at-exit       SIGTERM drains and stops all units; the default for the first process of a container
               --daemon                 runs in the background and watches itself, where no init system does;
                                        its output is in keeper.log, its process id in keeper.pid of --data
-            muster keeper validate [-w FORMAT] FILE|FOLDER
+            muster keeper validate [-w FORMAT] [--default-user NAME] FILE|FOLDER
               reads manifests and says what is wrong, or what it understood: as a table, json, or simple,
-              which is tab-separated""";
+              which is tab-separated; the default user is that of the keeper in
+              MUSTER_KEEPER_DATA or /var/lib/muster-keeper""";
+
+    static final String DEFAULT_DATA = "/var/lib/muster-keeper";
 
     private static final Pattern PORTS = Pattern.compile("([0-9]{1,5})-([0-9]{1,5})");
     private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
@@ -70,7 +76,7 @@ final class Options {
         Options options = new Options();
         options.collect(arguments);
         int[] ports = options.get("ports", "22000-22999", Options::ports);
-        Path data = options.get("data", "/var/lib/muster-keeper", Options::dataFolder);
+        Path data = options.get("data", DEFAULT_DATA, Options::dataFolder);
         KeeperConfig config = new KeeperConfig(
                 options.get("manifests", "/etc/muster/keeper", Options::folder),
                 data,
@@ -85,13 +91,30 @@ final class Options {
                 ports[0],
                 ports[1],
                 options.get("token-file", "", file -> TokenFile.find(file, environment, warnings)),
-                options.tls(environment));
+                options.tls(environment),
+                options.defaultUser());
         options.given.keySet().forEach(name -> options.problems.add("--" + name + ": unknown (see --help)"));
         if (!options.problems.isEmpty()) {
             throw new IllegalArgumentException(String.join("\n", options.problems));
         }
         config.tls().flatMap(TlsFiles::key).flatMap(SecretFile::warning).ifPresent(warnings);
         return config;
+    }
+
+    /** An empty value is refused: with an unset variable in a script, the units would run as root. */
+    private Optional<String> defaultUser() {
+        Optional<String> name = Optional.ofNullable(given.remove("default-user"));
+        if (name.isPresent() && !UserIds.keeperIsRoot()) {
+            problems.add(
+                    DefaultUser.OPTION + ": this keeper cannot change its user (expected: a keeper that runs as root)");
+            return Optional.empty();
+        }
+        try {
+            return name.map(DefaultUser::parse);
+        } catch (IllegalArgumentException e) {
+            problems.add(String.valueOf(e.getMessage()));
+            return Optional.empty();
+        }
     }
 
     private Optional<TlsFiles> tls(Map<String, String> environment) {

@@ -104,7 +104,7 @@ final class RolloutCommands {
 
     private Manifests read() {
         try {
-            return Manifests.read(config.manifests(), config.host());
+            return Manifests.read(config.manifests(), config.host(), config.defaultUser());
         } catch (IOException e) {
             throw new IllegalArgumentException(
                     config.manifests() + ": " + FileProblem.reason(e)

@@ -31,6 +31,7 @@ final class KeeperRegistrationTest {
                 1,
                 2,
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty()));
 
         assertThat(entry.id()).isEqualTo(name);

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,12 +46,12 @@ final class ManifestCheckTest {
     void tableThatIsTooWideForATerminalHasALineForEachValue() throws IOException {
         manifest("orders-1.yaml", ORDERS);
 
-        new ManifestCheck(stream(out), stream(err), true).check(folder, "table");
+        new ManifestCheck(stream(out), stream(err), true).check(folder, "table", Optional.empty());
         assertThat(out.toString(StandardCharsets.UTF_8))
                 .contains("\nUNIT       orders-1\n")
                 .doesNotContain("  SERVICE");
 
-        new ManifestCheck(stream(out), stream(err), true).check(folder, "wide");
+        new ManifestCheck(stream(out), stream(err), true).check(folder, "wide", Optional.empty());
         assertThat(out.toString(StandardCharsets.UTF_8)).contains("  SERVICE");
     }
 
@@ -133,7 +134,7 @@ final class ManifestCheckTest {
     }
 
     private ExitCode check(String format) {
-        return new ManifestCheck(stream(out), stream(err), false).check(folder, format);
+        return new ManifestCheck(stream(out), stream(err), false).check(folder, format, Optional.empty());
     }
 
     private static PrintStream stream(ByteArrayOutputStream into) {

@@ -73,6 +73,11 @@ final class TestHost {
 
     /** Starts a keeper in this process, without a registry if there are no endpoints. */
     void start(String... endpoints) throws Exception {
+        start(Optional.empty(), endpoints);
+    }
+
+    /** Starts a keeper in this process, with or without a default user. */
+    void start(Optional<String> defaultUser, String... endpoints) throws Exception {
         keeper = Keeper.start(new KeeperConfig(
                 manifests(),
                 data(),
@@ -84,7 +89,8 @@ final class TestHost {
                 22_000,
                 22_999,
                 Optional.empty(),
-                Optional.empty()));
+                Optional.empty(),
+                defaultUser));
     }
 
     /** Starts a keeper in a separate process. */
@@ -94,7 +100,30 @@ final class TestHost {
 
     /** Starts a keeper in a separate process with additional environment variables. */
     void startProcess(Map<String, String> environment, String... options) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
+        startProcess(List.of(), environment, options);
+    }
+
+    /** Runs {@code keeper validate} for the manifests, and returns its exit code. */
+    int validate(Map<String, String> environment, String... options) throws Exception {
+        ProcessBuilder command = new ProcessBuilder(
+                Jvm.JAVA,
+                "-cp",
+                System.getProperty("java.class.path"),
+                Main.class.getName(),
+                "validate",
+                manifests().toString());
+        command.command().addAll(List.of(options));
+        command.environment().putAll(environment);
+        return command.redirectErrorStream(true)
+                .redirectOutput(folder.resolve("validate.log").toFile())
+                .start()
+                .waitFor();
+    }
+
+    /** Starts a keeper in a separate process, behind a program such as {@code setpriv}. */
+    void startProcess(List<String> wrapper, Map<String, String> environment, String... options) throws IOException {
+        List<String> command = new ArrayList<>(wrapper);
+        command.addAll(List.of(
                 Jvm.JAVA,
                 "-Xmx48m",
                 "-XX:+UseSerialGC",

@@ -67,9 +67,11 @@ final class CommandReader {
         return Map.copyOf(environment);
     }
 
-    Manifest.Launch launch(Section top) {
-        Optional<String> user = top.find("user", NameRules::nonEmpty);
-        user.filter(name -> !files.isUser(name))
+    /** The only place where the default user takes effect. Files and stored manifests both pass here. */
+    Manifest.Launch launch(Section top, Optional<String> defaultUser) {
+        Optional<String> named = top.find("user", NameRules::nonEmpty);
+        Optional<String> user = named.or(() -> defaultUser);
+        named.filter(name -> !files.isUser(name))
                 .ifPresent(name -> top.addProblem("user", name + " (expected: a user of this host)"));
         List<String> before = program(top, "before");
         before.stream()

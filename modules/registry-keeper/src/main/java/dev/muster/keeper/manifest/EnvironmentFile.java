@@ -7,6 +7,7 @@ import dev.muster.keeper.rights.UserIds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -81,6 +82,13 @@ public final class EnvironmentFile {
                 && user.filter(name -> !name.equals("root") && !name.equals("0"))
                         .isPresent()
                 && Files.exists(file);
+        if (isConfined
+                && !Files.getAttribute(file, "unix:uid", LinkOption.NOFOLLOW_LINKS)
+                        .equals(UserIds.ROOT)) {
+            throw new IOException(file + ": belongs to user " + Files.getOwner(file, LinkOption.NOFOLLOW_LINKS)
+                    + " (expected: a file of root, because the keeper reads it as root and passes the variables to the unit);"
+                    + " check its content, and run: chown -h root " + file);
+        }
         Optional<String> distrust =
                 isConfined ? FilePermissionCheck.ofFileAlone(file, UserIds.ROOT) : FilePermissionCheck.problem(file);
         if (distrust.isPresent()) {

@@ -37,6 +37,7 @@ import java.util.OptionalInt;
  * @param memory the limits for growing the unit's memory
  * @param routes the route files that the keeper writes for the unit
  * @param source what the manifest was read from
+ * @param defaultUser the default user of the keeper that has read it. It is never stored, and {@code launch} already reflects it
  */
 public record Manifest(
         String unit,
@@ -63,7 +64,8 @@ public record Manifest(
         Restart restart,
         Memory memory,
         List<Route> routes,
-        Source source) {
+        Source source,
+        Optional<String> defaultUser) {
 
     /**
      * What a manifest was read from. The file of a unit stores it with each process.
@@ -81,7 +83,7 @@ public record Manifest(
     /**
      * How the programs of a unit are started.
      *
-     * @param user the user that runs them; empty for that of the keeper
+     * @param user the user that runs them, by the key or by the keeper's default; empty for the user of the keeper
      * @param environmentFiles the files with further variables; a later one overrides an earlier one
      * @param before the command that has to succeed before the first start of this manifest, if there is one
      */

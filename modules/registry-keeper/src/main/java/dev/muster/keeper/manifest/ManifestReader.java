@@ -54,11 +54,13 @@ final class ManifestReader {
 
     private final String name;
     private final Manifest.Source source;
+    private final Optional<String> defaultUser;
     private final HostFiles files;
     private final Set<String> ports = new HashSet<>();
     private final CommandReader commands;
 
-    private ManifestReader(String name, Manifest.Source source, HostFiles files) {
+    private ManifestReader(String name, Manifest.Source source, Optional<String> defaultUser, HostFiles files) {
+        this.defaultUser = defaultUser;
         this.name = name;
         this.source = source;
         this.files = files;
@@ -71,7 +73,8 @@ final class ManifestReader {
      * @param host the keeper's host name, which replaces <code>${host}</code>
      * @throws ManifestException if there are problems; contains all of them
      */
-    static List<Manifest> read(String name, String host, String text, HostFiles files, Problems problems)
+    static List<Manifest> read(
+            String name, String host, Optional<String> defaultUser, String text, HostFiles files, Problems problems)
             throws ManifestException {
         if (!NameRules.isName(name)) {
             problems.add("the name of the unit: " + name + " (expected: " + NameRules.NAME_EXPECTED + ")");
@@ -82,7 +85,7 @@ final class ManifestReader {
         int copies = copies(new Section(root.orElseThrow(), value -> value, new Problems(name)));
         List<Manifest> all = new ArrayList<>();
         for (int copy = Math.min(1, copies); copy <= copies; copy++) {
-            all.add(new ManifestReader(name, new Manifest.Source(host, text, copy), files)
+            all.add(new ManifestReader(name, new Manifest.Source(host, text, copy), defaultUser, files)
                     .parse(root.orElseThrow(), problems));
         }
         if (copies > 1) {
@@ -95,13 +98,14 @@ final class ManifestReader {
     }
 
     /** Parses the stored manifest of a unit; empty if it has keys of a later release. */
-    static Optional<Manifest> readStored(String unit, Manifest.Source source) {
+    static Optional<Manifest> readStored(String unit, Manifest.Source source, Optional<String> defaultUser) {
         String name = source.copy() == 0 ? unit : unit.substring(0, unit.lastIndexOf('-'));
         Problems problems = new Problems(name);
         try {
             Optional<MappingNode> root = root(source.text(), problems);
             ManifestException.throwIfAny(problems);
-            return Optional.of(new ManifestReader(name, source, HostFiles.ASSUMED).parse(root.orElseThrow(), problems));
+            return Optional.of(new ManifestReader(name, source, defaultUser, HostFiles.ASSUMED)
+                    .parse(root.orElseThrow(), problems));
         } catch (ManifestException ofALaterRelease) {
             return Optional.empty();
         }
@@ -159,7 +163,7 @@ final class ManifestReader {
                 commands.argv(top, "argv"),
                 commands.environment(top),
                 folder(top),
-                commands.launch(top),
+                commands.launch(top, defaultUser),
                 after(top),
                 listing,
                 pidFile,
@@ -184,7 +188,8 @@ final class ManifestReader {
                 restart(top),
                 memory(top),
                 routes(top),
-                source);
+                source,
+                defaultUser);
         top.reportUnknownKeys();
         if (manifest.restart().recycle() && pidFile.isPresent()) {
             top.addProblem(

@@ -44,15 +44,26 @@ public record Manifests(
      * @throws IOException if the folder cannot be read
      */
     public static Manifests read(Path place, String host) throws IOException {
-        return read(place, host, HostFiles.REAL);
+        return read(place, host, Optional.empty());
+    }
+
+    /** Reads as a keeper with this default user does. */
+    public static Manifests read(Path place, String host, Optional<String> defaultUser) throws IOException {
+        return read(place, host, defaultUser, HostFiles.REAL);
     }
 
     /** Like {@link #read}, but assumes that the host has the programs, directories, users and files that the manifests name. */
     public static Manifests parse(Path place, String host) throws IOException {
-        return read(place, host, HostFiles.ASSUMED);
+        return parse(place, host, Optional.empty());
     }
 
-    private static Manifests read(Path place, String host, HostFiles hostFiles) throws IOException {
+    /** Parses as a keeper with this default user does. */
+    public static Manifests parse(Path place, String host, Optional<String> defaultUser) throws IOException {
+        return read(place, host, defaultUser, HostFiles.ASSUMED);
+    }
+
+    private static Manifests read(Path place, String host, Optional<String> defaultUser, HostFiles hostFiles)
+            throws IOException {
         Map<String, Manifest> valid = new TreeMap<>();
         Map<String, String> invalid = new TreeMap<>();
         Map<String, String> misnamed = new TreeMap<>();
@@ -70,7 +81,7 @@ public record Manifests(
                 String unit = unit(name);
                 Problems problems = new Problems(name);
                 try {
-                    List<Manifest> all = readManifest(unit, host, file, hostFiles, problems);
+                    List<Manifest> all = readManifest(unit, host, defaultUser, file, hostFiles, problems);
                     valid.put(unit, all.get(0));
                     copies.put(unit, all);
                     warnings.addAll(problems.warnings().stream().distinct().toList());
@@ -134,7 +145,8 @@ public record Manifests(
     }
 
     private static List<Manifest> readManifest(
-            String unit, String host, Path file, HostFiles hostFiles, Problems problems) throws ManifestException {
+            String unit, String host, Optional<String> defaultUser, Path file, HostFiles hostFiles, Problems problems)
+            throws ManifestException {
         try {
             FilePermissionCheck.problem(file).ifPresent(problems::add);
             FilePermissionCheck.problem(file.toAbsolutePath().resolveSibling(""))
@@ -143,7 +155,7 @@ public record Manifests(
                 problems.add(Files.size(file) + " bytes (expected: up to " + MAX_FILE_BYTES + ")");
             }
             ManifestException.throwIfAny(problems);
-            return ManifestReader.read(unit, host, FilePermissionCheck.read(file), hostFiles, problems);
+            return ManifestReader.read(unit, host, defaultUser, FilePermissionCheck.read(file), hostFiles, problems);
         } catch (UnreadableFileException e) {
             problems.add(e);
             throw new ManifestException(problems.lines());

@@ -18,15 +18,15 @@ public final class RunningManifest {
         if (started.equals(loaded.source())) {
             return loaded;
         }
-        return stored(loaded.unit(), started)
+        return stored(loaded.unit(), started, loaded.defaultUser())
                 .map(manifest -> combine(manifest, loaded, started))
                 .filter(running -> isOutdated(running, loaded))
                 .orElse(loaded);
     }
 
     /** Parses what the file of a unit has stored; empty if it has keys of a later release. */
-    public static Optional<Manifest> stored(String unit, Manifest.Source source) {
-        return ManifestReader.readStored(unit, source);
+    public static Optional<Manifest> stored(String unit, Manifest.Source source, Optional<String> defaultUser) {
+        return ManifestReader.readStored(unit, source, defaultUser);
     }
 
     /** Whether {@code loaded} has changes that wait for the next start. */
@@ -62,7 +62,8 @@ public final class RunningManifest {
                 loaded.restart(),
                 loaded.memory(),
                 loaded.routes(),
-                source);
+                source,
+                loaded.defaultUser());
     }
 
     private static Listing combine(Listing started, Listing loaded) {

@@ -64,7 +64,7 @@ public record Account(String name, String uid, String gid, String home) {
                 "--");
     }
 
-    int id() {
+    public int id() {
         return Integer.parseUnsignedInt(uid);
     }
 

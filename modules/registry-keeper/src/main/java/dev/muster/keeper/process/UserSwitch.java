@@ -26,14 +26,22 @@ public final class UserSwitch {
     private static final String CARRIER = "MUSTER_V";
     private static final Pattern SHELL_NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
 
+    /** The change of the user clears all other capabilities. */
+    private static final List<String> LOW_PORTS =
+            List.of("--inh-caps=+net_bind_service", "--ambient-caps=+net_bind_service");
+
     private final int user;
     private final List<String> setpriv;
     private final String setsid;
     private final boolean envExpands;
 
-    UserSwitch(Account account, boolean envExpands) throws IOException {
+    UserSwitch(Account account, boolean envExpands, boolean bindsLowPorts) throws IOException {
         this.user = account.id();
-        this.setpriv = account.commandPrefix();
+        List<String> prefix = new ArrayList<>(account.commandPrefix());
+        if (bindsLowPorts) {
+            prefix.addAll(1, LOW_PORTS);
+        }
+        this.setpriv = List.copyOf(prefix);
         this.setsid = Launcher.systemProgram("setsid").toString();
         this.envExpands = envExpands;
     }
@@ -41,12 +49,24 @@ public final class UserSwitch {
     /**
      * Empty if the keeper runs as this user.
      *
+     * @param bindsLowPorts whether the command may bind ports below 1024, if the keeper {@linkplain #canGrantLowPorts can grant that}
      * @throws IOException if the keeper cannot change its user
      */
-    public static Optional<UserSwitch> to(Account account) throws IOException {
+    public static Optional<UserSwitch> to(Account account, boolean bindsLowPorts) throws IOException {
         return account.commandPrefix().isEmpty()
                 ? Optional.empty()
-                : Optional.of(new UserSwitch(account, Launcher.succeeds(List.of(ENV, "-S", "-i -C / --"))));
+                : Optional.of(new UserSwitch(
+                        account,
+                        Launcher.succeeds(List.of(ENV, "-S", "-i -C / --")),
+                        bindsLowPorts && canGrantLowPorts()));
+    }
+
+    /** False in a container without CAP_NET_BIND_SERVICE, and with a kernel or a setpriv without ambient capabilities. */
+    public static boolean canGrantLowPorts() throws IOException {
+        List<String> trial = new ArrayList<>(LOW_PORTS);
+        trial.add(0, Launcher.systemProgram("setpriv").toString());
+        trial.addAll(List.of("--", "/bin/sh", "-c", ":"));
+        return Launcher.succeeds(trial);
     }
 
     /** Throws if the user could replace files in this directory, which the keeper trusts. */

@@ -116,13 +116,13 @@ public final class HostUnits implements AutoCloseable {
     /** The manifest that a leftover had last. */
     public Manifest lastManifest(String name) {
         return storedManifest(name)
-                .or(() -> RunningManifest.stored(name, UNKNOWN_PROGRAM))
+                .or(() -> RunningManifest.stored(name, UNKNOWN_PROGRAM, context.defaultUser()))
                 .orElseThrow();
     }
 
     /** Empty if the state file is damaged, or from a release up to 0.5.0. */
     Optional<Manifest> storedManifest(String name) {
-        return UnitFile.manifestOf(folder, name, host);
+        return UnitFile.manifestOf(folder, name, host, context.defaultUser());
     }
 
     void markInvalid(String name, String problem) {

@@ -65,8 +65,8 @@ public final class Startup {
         this.context = context;
         this.states = context.data().resolve("units");
         this.hasDirectory = Files.exists(directory);
-        this.parsed = Manifests.parse(directory, host);
-        this.checked = Manifests.read(directory, host);
+        this.parsed = Manifests.parse(directory, host, context.defaultUser());
+        this.checked = Manifests.read(directory, host, context.defaultUser());
     }
 
     /** Continues with the units of the previous keeper, and adds the new ones. */
@@ -165,7 +165,7 @@ public final class Startup {
 
     private Optional<Manifests> read() {
         try {
-            return Optional.of(Manifests.read(directory, host));
+            return Optional.of(Manifests.read(directory, host, context.defaultUser()));
         } catch (IOException e) {
             LOG.debug("cannot read the manifests again", e);
             return Optional.empty();

@@ -15,6 +15,7 @@ import dev.muster.keeper.unit.lifecycle.UnitRecord;
 import dev.muster.keeper.unit.probing.PeriodicProbe;
 import dev.muster.keeper.unit.probing.ProbeFindings;
 import dev.muster.keeper.unit.probing.ProbeReport;
+import dev.muster.keeper.unit.program.UnitPrograms;
 import dev.muster.keeper.unit.store.UnitFile;
 import dev.muster.reserved.IncidentType;
 import java.io.IOException;
@@ -182,9 +183,14 @@ final class ExternalUnit implements Unit {
         if (state.isProbed()) {
             periodic.probeIfDue(
                     now(),
-                    () -> context.prober().probe(probe.target(), ports, probe.timeout(), command -> {}),
+                    () -> context.prober().probe(probe.target(), ports, probe.timeout(), this::setUpProbe),
                     this::probed);
         }
+    }
+
+    /** Such a unit has no key {@code user}, but its probe runs as the keeper's default user. */
+    private void setUpProbe(ProcessBuilder command) {
+        UnitPrograms.setUpProbe(command, manifest, ports);
     }
 
     private void probed(PeriodicProbe.Result result) {

@@ -71,7 +71,7 @@ final class ForeignJvmTest {
                         }
                     }""");
             ProcessBuilder command = new ProcessBuilder(Jvm.JAVA, "@options", "Idle.java");
-            UserSwitch.to(Account.named("nobody")).orElseThrow().apply(command.directory(users.home.toFile()));
+            UserSwitch.to(Account.named("nobody"), true).orElseThrow().apply(command.directory(users.home.toFile()));
             Process child = command.start();
             try {
                 assumeTrue(child.getInputStream().read() >= 0, "needs a JDK that all users can run");

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,7 +35,8 @@ final class DeploymentKeysTest {
         assertThat(second.listing().orElseThrow().id()).isEqualTo("h-2");
         assertThat(second.fixedPorts()).containsExactly(8082);
         assertThat(second.precedes(units.get(2))).isTrue();
-        assertThat(RunningManifest.stored("web-2", second.source())).contains(second);
+        assertThat(RunningManifest.stored("web-2", second.source(), Optional.empty()))
+                .contains(second);
         assertThat(write("web-2", ARGV).problems()).containsOnlyKeys("web");
     }
 

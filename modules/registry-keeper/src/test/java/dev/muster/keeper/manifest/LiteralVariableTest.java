@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.muster.config.document.Problems;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,7 +52,7 @@ final class LiteralVariableTest {
                 argv: [/bin/true]
                 register: {service: a, endpoints: {http: {host: 127.0.0.1, port: auto}}}
                 """ + line;
-        return ManifestReader.read("a", "web", text, HostFiles.ASSUMED, new Problems("a"))
+        return ManifestReader.read("a", "web", Optional.empty(), text, HostFiles.ASSUMED, new Problems("a"))
                 .get(0);
     }
 }

@@ -6,6 +6,7 @@ import dev.muster.config.UnreadableFileException;
 import dev.muster.config.document.Problems;
 import dev.muster.support.fuzz.Parser;
 import java.io.IOException;
+import java.util.Optional;
 
 /** Gives other tests access to {@link ManifestReader}, on a host where each file is as it should be. */
 public final class ManifestParser {
@@ -17,6 +18,7 @@ public final class ManifestParser {
                         bytes -> ManifestReader.read(
                                         "unit",
                                         "h",
+                                        Optional.empty(),
                                         TextFile.decode(bytes),
                                         HostFiles.ASSUMED,
                                         new Problems("unit.yaml"))
@@ -72,7 +74,12 @@ public final class ManifestParser {
     public static Manifest parse(String... lines) {
         try {
             return ManifestReader.read(
-                            "orders", "h", String.join("\n", lines), HostFiles.ASSUMED, new Problems("orders.yaml"))
+                            "orders",
+                            "h",
+                            Optional.empty(),
+                            String.join("\n", lines),
+                            HostFiles.ASSUMED,
+                            new Problems("orders.yaml"))
                     .get(0);
         } catch (ManifestException e) {
             throw new AssertionError(e);

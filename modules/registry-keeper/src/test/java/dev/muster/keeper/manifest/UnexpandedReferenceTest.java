@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,7 +37,8 @@ final class UnexpandedReferenceTest {
         Path file = Files.writeString(directory.resolve("a.env"), "DB_URL=" + value);
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         String text = "argv: [/bin/true]\nenvironment-file: " + file;
-        return ManifestAdvice.about(ManifestReader.read("a", "web", text, HostFiles.ASSUMED, new Problems("a"))
-                .get(0));
+        return ManifestAdvice.about(
+                ManifestReader.read("a", "web", Optional.empty(), text, HostFiles.ASSUMED, new Problems("a"))
+                        .get(0));
     }
 }

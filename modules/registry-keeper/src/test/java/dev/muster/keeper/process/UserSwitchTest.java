@@ -56,7 +56,7 @@ final class UserSwitchTest {
     private String run(boolean envExpands, String program, Map<String, String> variables, Path directory)
             throws Exception {
         Path log = Files.createTempFile(folder, "", ".log");
-        Optional<UserSwitch> user = Optional.of(new UserSwitch(Account.named("nobody"), envExpands));
+        Optional<UserSwitch> user = Optional.of(new UserSwitch(Account.named("nobody"), envExpands, false));
         new Launcher()
                 .start(List.of(program), variables, directory, log, user, true)
                 .waitFor();

@@ -77,7 +77,8 @@ final class VirtualKeeper implements KeeperContext.RegistryAccess, AutoCloseable
                 new TreeMap<>(),
                 Map::of,
                 "default",
-                true);
+                true,
+                Optional.empty());
         units = new HostUnits(context, this, host);
         Startup startup = new Startup(manifests, host, units, context);
         operations = new Operations(units, startup, () -> CompletableFuture.completedFuture(null));

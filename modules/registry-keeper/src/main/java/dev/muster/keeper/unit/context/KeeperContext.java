@@ -52,6 +52,7 @@ import org.slf4j.LoggerFactory;
  * @param ownInstances the instances of all units, for the routes
  * @param namespace the namespace of units whose manifest does not set one
  * @param hasRegistry whether the keeper has endpoints; without them it lists nothing
+ * @param defaultUser the user of units whose manifest names none; empty for the user of the keeper
  */
 public record KeeperContext(
         Path data,
@@ -71,7 +72,8 @@ public record KeeperContext(
         Map<String, Routes> proxies,
         Supplier<Map<InstanceKey, Readiness>> ownInstances,
         String namespace,
-        boolean hasRegistry) {
+        boolean hasRegistry,
+        Optional<String> defaultUser) {
     private static final Logger LOG = LoggerFactory.getLogger(KeeperContext.class);
 
     /** The log file of the process in this slot. */

@@ -27,8 +27,9 @@ public final class UnitManifests {
             return new Stored(loaded.on(host), process.on(host), withheld == null ? null : withheld.on(host), prepared);
         }
 
-        public Optional<Manifest> parse(String unit) {
-            return RunningManifest.stored(unit, loaded).map(policies -> RunningManifest.of(process, policies));
+        public Optional<Manifest> parse(String unit, Optional<String> defaultUser) {
+            return RunningManifest.stored(unit, loaded, defaultUser)
+                    .map(policies -> RunningManifest.of(process, policies));
         }
     }
 
@@ -45,7 +46,7 @@ public final class UnitManifests {
             Stored stored = record.on(file.source().host());
             prepared = stored.prepared();
             Optional<Manifest> former = keepsStored || file.source().equals(stored.withheld())
-                    ? stored.parse(file.unit())
+                    ? stored.parse(file.unit(), file.defaultUser())
                     : Optional.empty();
             if (former.isPresent()) {
                 inForce = former.get();

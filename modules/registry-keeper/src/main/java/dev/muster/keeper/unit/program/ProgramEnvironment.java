@@ -61,7 +61,10 @@ record ProgramEnvironment(Map<String, String> variables, Optional<Account> accou
             return new ProgramEnvironment(variables, Optional.empty(), Optional.empty());
         }
         Account account = Account.named(user.get());
-        return new ProgramEnvironment(variables, Optional.of(account), UserSwitch.to(account));
+        return new ProgramEnvironment(
+                variables,
+                Optional.of(account),
+                UserSwitch.to(account, manifest.defaultUser().isPresent()));
     }
 
     /** All variables. The manifest overrides its files, so that a port in a file cannot defeat {@code port: auto}. */

@@ -14,6 +14,7 @@ import dev.muster.keeper.unit.context.KeeperContext;
 import dev.muster.keeper.unit.lifecycle.UnitProcess;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,6 +91,19 @@ public final class UnitPrograms {
         this.process = process;
         this.known = known;
         this.secrets = secrets;
+    }
+
+    /**
+     * Gives the probe of a unit without a process its user.
+     *
+     * @throws UncheckedIOException if the user is unknown, so that the probe fails and does not run as root
+     */
+    public static void setUpProbe(ProcessBuilder probe, Manifest manifest, Map<String, Integer> ports) {
+        try {
+            ProgramEnvironment.read(manifest).setUpProbe(probe, manifest, ports);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
+        }
     }
 
     /** Starts the process itself, with its grown sizes and the value of {@link Launcher#MARK_VARIABLE}. */

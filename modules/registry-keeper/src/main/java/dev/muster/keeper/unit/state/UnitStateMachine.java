@@ -85,7 +85,7 @@ public final class UnitStateMachine {
         boot = host.boot();
         hasSecondId = stored.hasSecondId();
         Optional<Manifest> target = stored.deployment()
-                .map(deployment -> RunningManifest.stored(manifest.unit(), deployment.target())
+                .map(deployment -> RunningManifest.stored(manifest.unit(), deployment.target(), manifest.defaultUser())
                         .orElse(manifest));
         UnitFile.Lifecycle lifecycle = stored.lifecycle();
         manifests = new UnitManifests(

@@ -149,10 +149,10 @@ public final class UnitFile {
     }
 
     /** The manifest that a unit had last; empty if it has no file, or one of a release up to 0.5.0. */
-    public static Optional<Manifest> manifestOf(Path folder, String unit, String host) {
+    public static Optional<Manifest> manifestOf(Path folder, String unit, String host, Optional<String> defaultUser) {
         return Optional.ofNullable(peek(folder, unit).lifecycle())
                 .map(Lifecycle::manifests)
-                .flatMap(stored -> stored.on(host).parse(unit));
+                .flatMap(stored -> stored.on(host).parse(unit, defaultUser));
     }
 
     /** Whether the deployment of this file was begun for the unit, and has not succeeded. */
