@@ -3,6 +3,8 @@ package dev.muster.keeper;
 
 import dev.muster.config.FileProblem;
 import dev.muster.config.Values;
+import dev.muster.keeper.convert.Conversion;
+import dev.muster.keeper.rights.UserIds;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -47,6 +49,8 @@ public final class Main {
             run(words.subList(1, words.size()));
         } else if (!words.isEmpty() && words.get(0).equals("validate")) {
             exit(validate(words.subList(1, words.size())));
+        } else if (!words.isEmpty() && words.get(0).equals("convert")) {
+            exit(convert(words.subList(1, words.size())));
         } else {
             System.err.println(Options.HELP);
             exit(ExitCode.INVALID);
@@ -175,6 +179,20 @@ public final class Main {
             }
         }
         return Optional.empty();
+    }
+
+    private static ExitCode convert(List<String> arguments) {
+        if (!UserIds.keeperIsRoot()) {
+            System.err.println("muster keeper convert cannot examine this host (expected: a call by root)");
+            return ExitCode.ERROR;
+        }
+        try {
+            Conversion.run(arguments, Options.hostName()).forEach(utf8(FileDescriptor.out)::println);
+            return ExitCode.OK;
+        } catch (IllegalArgumentException e) {
+            System.err.println(e.getMessage());
+            return ExitCode.INVALID;
+        }
     }
 
     private static PrintStream utf8(FileDescriptor stream) {

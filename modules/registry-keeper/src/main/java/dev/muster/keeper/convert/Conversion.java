@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.convert;
+
+import dev.muster.config.FileProblem;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * {@code muster keeper convert}, which {@code hosts.sh setup} runs as root. Its words and the keys of its output must not change.
+ * Both commands can be repeated in each state of an interrupted conversion. Not thread-safe.
+ *
+ * <pre>
+ * check [--resumed] [--insecure]   changes nothing
+ * adapt [--insecure]               gives the manifests of node and backups their users and credentials
+ *
+ * problem TEXT                     prevents the conversion; adapt omits those that concern only other units
+ * backup UNIT run|follow DIRECTORY a unit that runs, or will run, as muster-backup
+ * secret FILE                      an existing token or key of such a unit, which the services could read
+ * token FILE                       those of the secrets that are tokens
+ * home NAME                        an entry in the data directory of the node that belongs to the services
+ * note TEXT                        for the operator
+ * checked yes                      the last line
+ * </pre>
+ */
+public final class Conversion {
+    private static final String USAGE = "usage: muster keeper convert check|adapt [--resumed] [--insecure]";
+    /** Tests replace these with {@code --NAME=VALUE}. */
+    private static final Map<String, String> DEFAULTS = Map.of(
+            "--manifests", "/etc/muster/keeper",
+            "--data", "/var/lib/muster-keeper",
+            "--node-data", "/var/lib/muster",
+            "--tls", "/etc/muster/tls",
+            "--default-user", "muster");
+
+    private final Layout layout;
+    private final Report report = new Report();
+    private final List<HostUnit> units;
+    private final Set<Path> nodeKeys;
+    private final Backups backups;
+
+    private Conversion(Layout layout, String host) {
+        this.layout = layout;
+        units = UnitReader.read(layout, host, report);
+        nodeKeys = units.stream()
+                .filter(unit -> unit.manifest().isRegistryNode())
+                .flatMap(unit -> NodeFiles.of(unit.manifest(), unit.call()).key().stream())
+                .collect(Collectors.toSet());
+        backups = new Backups(layout, this::isNodeKey, report);
+        units.stream().filter(HostUnit::isBackup).forEach(backups::examine);
+        units.forEach(this::examineOtherUser);
+        NodeData.examine(layout, report);
+    }
+
+    /**
+     * Runs the command with the arguments after {@code convert}, and returns its lines.
+     *
+     * @param host the keeper's host name
+     * @throws IllegalArgumentException if the arguments are invalid
+     */
+    public static List<String> run(List<String> arguments, String host) {
+        if (arguments.isEmpty() || !List.of("check", "adapt").contains(arguments.get(0))) {
+            throw new IllegalArgumentException(USAGE);
+        }
+        Map<String, String> values = new HashMap<>(DEFAULTS);
+        Set<String> flags = new HashSet<>();
+        for (String word : arguments.subList(1, arguments.size())) {
+            String[] sides = word.split("=", 2);
+            if (word.equals("--resumed") || word.equals("--insecure")) {
+                flags.add(word);
+            } else if (sides.length < 2 || values.replace(sides[0], sides[1]) == null) {
+                throw new IllegalArgumentException(word + ": unknown; " + USAGE);
+            }
+        }
+        Layout layout = Layout.of(
+                path(values, "--manifests"),
+                path(values, "--data"),
+                path(values, "--node-data"),
+                path(values, "--tls"),
+                values.getOrDefault("--default-user", ""));
+        Conversion conversion = new Conversion(layout, host);
+        if (arguments.get(0).equals("adapt")) {
+            conversion.adapt(flags.contains("--insecure"));
+        } else {
+            conversion.check(
+                    flags.contains("--insecure") || Files.notExists(layout.authorities()), flags.contains("--resumed"));
+        }
+        return conversion.report.lines();
+    }
+
+    private static Path path(Map<String, String> values, String option) {
+        return Path.of(values.getOrDefault(option, "")).toAbsolutePath().normalize();
+    }
+
+    private void check(boolean isInsecure, boolean isResumed) {
+        ClosedPaths closed = new ClosedPaths(layout, this::isNodeKey, backups, report);
+        units.stream().filter(unit -> unit.newUser().isEmpty()).forEach(closed::examine);
+        for (Adaptation adaptation : adaptations(isInsecure)) {
+            closed.examine(adaptation.result());
+            OwnUserCheck own = new OwnUserCheck(layout, adaptation.unit(), report);
+            own.run();
+            if (adaptation.unit().isBackup() && !isInsecure) {
+                own.requireSameAuthority();
+            }
+        }
+        new StoredUnits(layout, report).compare(units);
+        if (!isResumed && RootKeeper.lacksDefaultUser(layout.keeperData())) {
+            units.stream()
+                    .filter(unit -> unit.manifest().hasProcess()
+                            && unit.manifest().launch().user().isEmpty())
+                    .forEach(unit -> report.problem(unit.file() + ": the keeper already runs as root, so this unit would"
+                            + " lose the rights of root (expected: a 'user' in each manifest); add 'user: "
+                            + layout.services() + "' or 'user: root', and run 'muster keeper apply'"));
+        }
+    }
+
+    private void adapt(boolean isInsecure) {
+        Set<Path> written = new HashSet<>();
+        for (Adaptation adaptation : adaptations(isInsecure)) {
+            Path file = adaptation.unit().file();
+            try {
+                // The copies of a unit share their file.
+                if (written.add(file)) {
+                    adaptation.write();
+                }
+            } catch (IOException e) {
+                report.problem(file + " cannot be replaced: " + FileProblem.text(e) + "; correct that");
+            }
+        }
+    }
+
+    private List<Adaptation> adaptations(boolean isInsecure) {
+        List<Adaptation> adaptations = new ArrayList<>();
+        for (HostUnit unit : units) {
+            try {
+                if (unit.newUser().isPresent()) {
+                    adaptations.add(Adaptation.of(unit, layout, isInsecure));
+                }
+            } catch (IOException e) {
+                report.problem(unit.file() + " cannot be adapted: " + e.getMessage());
+            }
+        }
+        return adaptations;
+    }
+
+    /** A node or backup for which the operator has chosen a user. */
+    private void examineOtherUser(HostUnit unit) {
+        boolean isNode = unit.manifest().isRegistryNode();
+        if (unit.newUser().isPresent() || !(isNode || unit.call().isBackup())) {
+            return;
+        }
+        String user = unit.manifest().launch().user().orElseThrow();
+        if (isNode && !unit.namesRoot()) {
+            report.problem(unit.file() + ": user " + user + " would lose the data and the key of the node (expected: user: "
+                    + Layout.NODE_USER + "); change that line");
+        } else {
+            report.note("unit " + unit.manifest().unit() + " keeps its user " + user + ", its files and its credentials");
+        }
+    }
+
+    private boolean isNodeKey(Path file) {
+        return layout.isNodeKey(file) || nodeKeys.contains(file);
+    }
+}

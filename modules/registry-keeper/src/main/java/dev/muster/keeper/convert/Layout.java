@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.convert;
+
+import dev.muster.keeper.process.Account;
+import dev.muster.keeper.rights.ResolvedPath;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * The directories and users of a host. Immutable.
+ *
+ * @param services the user of units without {@code user}. Before the conversion it runs everything, so it is not trusted
+ * @param servicesId empty if that user does not exist yet
+ */
+record Layout(Path manifests, Path keeperData, Path nodeData, Path tls, String services, Optional<Integer> servicesId) {
+    static final String NODE_USER = "muster-node";
+    static final String BACKUP_USER = "muster-backup";
+
+    private static final Pattern NODE_KEY = Pattern.compile("n[0-9]+-key\\.pem");
+    /** Matches no owner. */
+    private static final int NO_USER = -2;
+
+    static Layout of(Path manifests, Path keeperData, Path nodeData, Path tls, String services) {
+        Optional<Integer> id;
+        try {
+            id = Optional.of(Account.named(services).id());
+        } catch (IOException unknown) {
+            id = Optional.empty();
+        }
+        return new Layout(manifests, keeperData, nodeData, tls, services, id);
+    }
+
+    Path authorities() {
+        return tls.resolve("ca.pem");
+    }
+
+    Path keeperKey() {
+        return tls.resolve("keeper-key.pem");
+    }
+
+    Path backupKey() {
+        return tls.resolve("backup-key.pem");
+    }
+
+    boolean isNodeKey(Path file) {
+        return tls.equals(file.getParent())
+                && NODE_KEY.matcher(String.valueOf(file.getFileName())).matches();
+    }
+
+    /** Why the services may decide where a path leads. If their user is not known, any user besides root counts. */
+    Optional<String> controlOf(ResolvedPath path) {
+        return servicesId.isPresent() ? path.controlBy(servicesId.get()) : path.controlByOthers();
+    }
+
+    /** Whether the only reason for {@link #controlOf} is a mode, which says nothing about the members of a group. */
+    boolean isOnlyShared(ResolvedPath path) {
+        return controlOf(path).equals(path.controlBy(NO_USER));
+    }
+}

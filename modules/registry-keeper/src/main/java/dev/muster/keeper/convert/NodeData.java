@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.convert;
+
+import dev.muster.config.FileProblem;
+import dev.muster.keeper.rights.ResolvedPath;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Divides the data directory of the node, which was also the home of the services, between the two. Stateless. */
+final class NodeData {
+    /** As in {@code docs/reference/files-and-ports.md}. */
+    static final Set<String> ENTRIES = Set.of(
+            "raft",
+            "snapshots",
+            "events",
+            "identity",
+            "lock",
+            "durable-mark",
+            "members",
+            "votes",
+            "operator-token",
+            "clean",
+            "restore",
+            "replaced",
+            "probe",
+            "tmp",
+            "quarantine",
+            "quarantined",
+            "waiting",
+            "lost+found");
+
+    private static final String DRAFT = ".new";
+
+    private NodeData() {}
+
+    static void examine(Layout layout, Report report) {
+        Path directory = layout.nodeData();
+        if (Files.notExists(directory, LinkOption.NOFOLLOW_LINKS)) {
+            return;
+        }
+        try {
+            Optional<String> control = layout.controlOf(ResolvedPath.of(directory));
+            if (control.isPresent()) {
+                report.problem("user " + layout.services() + " could redirect " + directory + ", because " + control.get()
+                        + " (expected: a path that only root can change); use chown and chmod");
+                return;
+            }
+            try (ForeignTree tree = ForeignTree.open(directory)) {
+                tree.findIrregular(
+                        divide(tree.names(), layout, report),
+                        file -> report.problem(file + " is a symbolic link or a special file (expected: only files and"
+                                + " directories in the data of the node); remove it, or use a bind mount instead"));
+            }
+        } catch (IOException e) {
+            report.problem(directory + " cannot be examined: " + FileProblem.text(e) + "; correct that");
+        }
+    }
+
+    /** Reports the entries of the services, and returns those of the node. */
+    private static List<Path> divide(List<Path> names, Layout layout, Report report) {
+        List<Path> ofNode = new ArrayList<>();
+        for (Path entry : names) {
+            String name = entry.toString();
+            if (ENTRIES.stream().anyMatch(own -> name.equals(own) || name.equals("." + own + DRAFT))) {
+                ofNode.add(entry);
+            } else if (name.startsWith(".")) {
+                report.fact("home", name);
+            } else {
+                report.problem(layout.nodeData().resolve(entry) + " is not a file of the node (expected: only those, and"
+                        + " hidden files, because only " + Layout.NODE_USER + " will have access); move it elsewhere, and"
+                        + " change the units that use it");
+            }
+        }
+        return ofNode;
+    }
+}

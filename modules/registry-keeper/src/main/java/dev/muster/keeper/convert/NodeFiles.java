@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.convert;
+
+import dev.muster.config.UnreadableFileException;
+import dev.muster.config.node.ConfigException;
+import dev.muster.config.node.SettingKeys;
+import dev.muster.config.node.Settings;
+import dev.muster.keeper.manifest.FilePermissionCheck;
+import dev.muster.keeper.manifest.Manifest;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Where a node has its secrets. A value is empty if the settings lack it, or if their file is not trusted. Immutable.
+ *
+ * @param data has the file {@code operator-token}
+ */
+record NodeFiles(Optional<Path> data, Optional<Path> key) {
+    private static final NodeFiles UNKNOWN = new NodeFiles(Optional.empty(), Optional.empty());
+
+    /** For a unit that runs a node. */
+    static NodeFiles of(Manifest node, MusterCall call) {
+        if (!call.file("config").map(NodeFiles::isTrusted).orElse(true)) {
+            return UNKNOWN;
+        }
+        List<String> argv = node.argv();
+        try {
+            return of(Settings.read(argv.subList(argv.indexOf("server") + 1, argv.size()), call.variables()));
+        } catch (ConfigException | IllegalArgumentException invalid) {
+            return UNKNOWN;
+        }
+    }
+
+    /** For a node with this configuration file, which may be missing. */
+    static NodeFiles in(Path configuration) {
+        try {
+            return isTrusted(configuration) ? of(Settings.ofNodeWith(configuration, Map.of())) : UNKNOWN;
+        } catch (UnreadableFileException | ConfigException | IllegalArgumentException invalid) {
+            return UNKNOWN;
+        }
+    }
+
+    private static NodeFiles of(Settings settings) {
+        return new NodeFiles(settings.optional(SettingKeys.DATA), settings.optional(SettingKeys.TLS_KEY));
+    }
+
+    private static boolean isTrusted(Path file) {
+        return FilePermissionCheck.problem(file).isEmpty() && Files.isRegularFile(file);
+    }
+}

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.convert;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The lines {@code KEY VALUE} for {@code hosts.sh}. No name of a file can add a line. Not thread-safe. */
+final class Report {
+    private static final int MAX_PROBLEMS = 100;
+    private static final int MAX_TEXT_CHARS = 2_000;
+    private static final String NOT_PRINTABLE = "[\\p{Cc}\\p{Zl}\\p{Zp}\\ufffd]";
+
+    private final Set<String> problems = new LinkedHashSet<>();
+    private final Set<String> facts = new LinkedHashSet<>();
+    private int omitted;
+
+    void problem(String text) {
+        if (problems.size() < MAX_PROBLEMS) {
+            problems.add("problem " + printable(text));
+        } else {
+            omitted++;
+        }
+    }
+
+    void note(String text) {
+        facts.add("note " + printable(text));
+    }
+
+    /** Adds a value on which the script acts, so it has to arrive unchanged. */
+    void fact(String key, String value) {
+        if (value.equals(printable(value).strip())) {
+            facts.add(key + " " + value);
+        } else {
+            problem("'" + value + "' cannot be passed to hosts.sh (expected: a name of printable characters, without a"
+                    + " space at its end); rename it");
+        }
+    }
+
+    List<String> lines() {
+        Stream<String> more = omitted == 0
+                ? Stream.empty()
+                : Stream.of("problem there are " + omitted + " more problems; solve these, and repeat the command");
+        return Stream.of(problems.stream(), more, facts.stream(), Stream.of("checked yes"))
+                .flatMap(lines -> lines)
+                .toList();
+    }
+
+    private static String printable(String text) {
+        String shown = text.length() > MAX_TEXT_CHARS ? text.substring(0, MAX_TEXT_CHARS) + "..." : text;
+        return shown.replaceAll(NOT_PRINTABLE, "?");
+    }
+}

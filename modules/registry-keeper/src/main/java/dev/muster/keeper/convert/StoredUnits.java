@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.convert;
+
+import com.google.gson.Gson;
+import dev.muster.config.FileProblem;
+import dev.muster.config.UnreadableFileException;
+import dev.muster.config.YamlTree;
+import dev.muster.keeper.disk.TextChecksum;
+import dev.muster.keeper.manifest.EnvironmentFile;
+import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.manifest.RunningManifest;
+import dev.muster.keeper.rights.ForeignFiles;
+import dev.muster.keeper.unit.lifecycle.ProcessRecord;
+import dev.muster.keeper.unit.lifecycle.UnitManifests;
+import dev.muster.keeper.unit.store.UnitFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Compares the state of the keeper with the manifests, because the conversion would deploy each difference unattended. The services
+ * may have written that state: it can only cause problems, and none of its content is printed. Not thread-safe.
+ */
+final class StoredUnits {
+    private static final Gson JSON = new Gson();
+    private static final int MAX_BYTES = 2 << 20;
+    private static final String CHANGED = "has changes that were not applied (expected: the manifest and the variables with"
+            + " which it runs); run 'muster keeper apply', or undo the changes";
+
+    private final Layout layout;
+    private final Report report;
+
+    StoredUnits(Layout layout, Report report) {
+        this.layout = layout;
+        this.report = report;
+    }
+
+    void compare(List<HostUnit> units) {
+        Set<String> stored = new HashSet<>();
+        try (ForeignTree data = ForeignTree.open(layout.keeperData());
+                ForeignTree states = data.enter(Path.of("units"))) {
+            for (Path file : states.names()) {
+                String name = file.toString();
+                if (name.endsWith(UnitFile.ENDING)) {
+                    String unit = name.substring(0, name.length() - UnitFile.ENDING.length());
+                    stored.add(unit);
+                    problem(unit, states, file, units).ifPresent(text -> report.problem("unit " + unit + " " + text));
+                }
+            }
+        } catch (NoSuchFileException noKeeperHasRun) {
+            return;
+        } catch (IOException e) {
+            report.problem("the state of the keeper cannot be examined: " + FileProblem.text(e) + "; correct that");
+            return;
+        }
+        // The script writes the manifests of node and backups, and starts these units itself.
+        units.stream()
+                .filter(unit -> unit.newUser().isEmpty() && unit.manifest().hasProcess())
+                .filter(unit -> !stored.contains(unit.manifest().unit()))
+                .forEach(unit -> report.problem(unit.file() + " is new (expected: only manifests that the keeper has"
+                        + " loaded); run 'muster keeper apply', or move the file away"));
+    }
+
+    private Optional<String> problem(String name, ForeignTree states, Path file, List<HostUnit> units) {
+        Optional<HostUnit> unit = units.stream()
+                .filter(each -> each.manifest().unit().equals(name))
+                .findFirst();
+        if (unit.isEmpty()) {
+            return hasInvalidManifest(name, units)
+                    ? Optional.empty()
+                    : Optional.of("has no manifest (expected: one in " + layout.manifests() + "); restore the file, or"
+                            + " remove the unit with 'muster keeper apply --prune'");
+        }
+        Path path = layout.keeperData().resolve("units").resolve(file);
+        try {
+            if (!states.attributes(file).isRegularFile()) {
+                throw new IOException("not a regular file");
+            }
+            String json = TextChecksum.verify(
+                            new String(ForeignFiles.readForUnit(path, MAX_BYTES), StandardCharsets.UTF_8))
+                    .orElseThrow();
+            UnitFile.Content content = JSON.fromJson(json, UnitFile.Content.class);
+            // An interrupted conversion may have left this unit in any state of its deployment.
+            return unit.get().isAdapted() ? Optional.empty() : difference(content, unit.get());
+        } catch (IOException | RuntimeException damaged) {
+            return Optional.of("has a damaged state (expected: a file of the keeper); stop the unit, and remove " + path);
+        }
+    }
+
+    /** Its reader has reported it. */
+    private boolean hasInvalidManifest(String unit, List<HostUnit> valid) {
+        return List.of(unit, unit.replaceFirst("-[0-9]+$", "")).stream()
+                .filter(name -> valid.stream().noneMatch(each -> each.manifest().name().equals(name)))
+                .anyMatch(name -> Files.exists(layout.manifests().resolve(name + ".yaml")));
+    }
+
+    private Optional<String> difference(UnitFile.Content content, HostUnit unit) throws UnreadableFileException {
+        UnitFile.Lifecycle lifecycle = content.lifecycle();
+        if (content.deployment().isPresent() || (lifecycle != null && lifecycle.isRemoved())) {
+            return Optional.of("is being deployed (expected: no deployment); wait for its end, or run 'muster keeper cancel'");
+        }
+        UnitManifests.Stored manifests = lifecycle == null ? null : lifecycle.manifests();
+        if (manifests != null && manifests.withheld() != null && !manifests.withheld().equals(manifests.process())) {
+            return Optional.of("keeps its former manifest after a failed deployment (expected: the manifest in " + unit.file()
+                    + "); correct that file or restore the former one, and run 'muster keeper apply'");
+        }
+        // The script corrects the manifest of the node, and restarts the node in any case.
+        if (unit.isNode()) {
+            return Optional.empty();
+        }
+        Manifest file = unit.manifest();
+        boolean isChanged = manifests != null
+                && !YamlTree.read(manifests.loaded().text()).equals(YamlTree.read(file.source().text()));
+        ProcessRecord.Details running = content.memo().process() == null ? null : content.details();
+        return isChanged || (running != null && isOutdated(running, file)) ? Optional.of(CHANGED) : Optional.empty();
+    }
+
+    private boolean isOutdated(ProcessRecord.Details running, Manifest file) {
+        if (RunningManifest.isOutdated(RunningManifest.of(running.manifest().on(file.source().host()), file), file)) {
+            return true;
+        }
+        Manifest.Launch launch = file.launch();
+        try {
+            String digest = EnvironmentFile.digest(EnvironmentFile.read(new Manifest.Launch(
+                    launch.user().or(() -> Optional.of(layout.services())), launch.environmentFiles(), List.of())));
+            return running.variables() != null && !running.variables().equals(digest);
+        } catch (IOException reportedAsInvalid) {
+            return false;
+        }
+    }
+}
