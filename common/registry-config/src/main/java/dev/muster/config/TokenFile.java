@@ -65,6 +65,10 @@ public final class TokenFile implements Supplier<String> {
         return opened;
     }
 
+    public Path path() {
+        return file;
+    }
+
     @Override
     public synchronized String get() {
         if (nanos.getAsLong() - readAt > REFRESH_NANOS) {

@@ -82,7 +82,7 @@ final class ControlCommands {
     JsonObject execute(JsonObject request) {
         String command = requiredText(request, "do");
         return switch (command) {
-            case "ps" -> onLoop(this::ps);
+            case "ps" -> flag(request, RolloutCommands.EXPOSURE) ? psWithExposure() : onLoop(this::ps);
             case "start" -> withUnit(request, () -> start(request, "is started", Unit::start));
             case "stop" -> withUnit(request, () -> onLoop(() -> stop(request)));
             case "restart" -> withUnit(request, () -> start(request, "is restarted", Unit::restart));
@@ -128,6 +128,13 @@ final class ControlCommands {
 
     private List<String> copies(String manifest) {
         return onLoop(() -> units.named(manifest).stream().map(Unit::unit).toList());
+    }
+
+    private JsonObject psWithExposure() {
+        JsonObject answer = onLoop(this::ps);
+        rollouts.exposure(onLoop(() -> units.all().stream().map(Unit::manifest).toList()))
+                .ifPresent(warning -> answer.addProperty(RolloutCommands.EXPOSURE, warning));
+        return answer;
     }
 
     private JsonObject ps() {

@@ -10,6 +10,11 @@ import static dev.muster.keeper.control.Messages.waitFor;
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import dev.muster.config.FileProblem;
+import dev.muster.config.TokenFile;
+import dev.muster.config.node.Settings;
+import dev.muster.keeper.convert.KeyExposure;
+import dev.muster.tls.TlsFiles;
+import java.nio.file.Path;
 import dev.muster.keeper.manifest.EnvironmentFile;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.ManifestAdvice;
@@ -38,6 +43,9 @@ import java.util.stream.Stream;
 
 /** The commands of the control socket that read the manifests again, or concern all units. Clients poll for the outcome. */
 final class RolloutCommands {
+    /** The field of an answer with the warning of {@link KeyExposure}, and the flag with which {@code ps} asks for it. */
+    static final String EXPOSURE = "exposure";
+
     private static final Gson JSON = new Gson();
 
     private final KeeperConfig config;
@@ -60,13 +68,27 @@ final class RolloutCommands {
             List<String> problems = new ArrayList<>(defined.problems().values());
             defined.misnamed().forEach((file, reason) -> problems.add(file + ": " + reason));
             List<Target> targets = targets(defined.units(), false, problems);
-            return begin(
+            Optional<String> exposure = exposure(defined.units());
+            JsonObject answer = begin(
                     request,
                     defined,
                     targets,
                     problems,
                     flag(request, "prune") ? Plan.Removal.ALL : Plan.Removal.SURPLUS_COPIES);
+            exposure.ifPresent(warning -> answer.addProperty(EXPOSURE, warning));
+            return answer;
         });
+    }
+
+    /** The warning if some of these units could read a secret of this keeper or of a node. */
+    Optional<String> exposure(List<Manifest> manifests) {
+        List<Path> files = new ArrayList<>();
+        config.tls().flatMap(TlsFiles::key).ifPresent(files::add);
+        if (config.token().orElse(null) instanceof TokenFile token) {
+            files.add(token.path());
+        }
+        boolean hasSecret = !files.isEmpty() || config.token().isPresent();
+        return new KeyExposure(files, hasSecret, Settings.fileOnThisHost(System.getenv())).warning(manifests);
     }
 
     JsonObject replace(JsonObject request) {

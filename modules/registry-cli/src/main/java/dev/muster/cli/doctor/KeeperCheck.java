@@ -36,6 +36,10 @@ record KeeperCheck(Installation.Keeper keeper) implements DoctorCheck {
                     "the keeper of this host reports: " + registry,
                     "see 'muster keeper ps'"));
         }
+        if (state.has("exposure")) {
+            findings.add(Finding.ofMessage(
+                    Severity.NOTE, SUBJECT, UnitView.text(state, "exposure"), "run 'hosts.sh setup'"));
+        }
         for (JsonObject unit : UnitView.units(state)) {
             String name = UnitView.text(unit, "unit");
             growth(unit, name).ifPresent(findings::add);

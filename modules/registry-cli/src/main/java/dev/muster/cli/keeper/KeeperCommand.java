@@ -369,7 +369,7 @@ public final class KeeperCommand {
             if (files.allMatch(file -> file.endsWith("lost+found"))) {
                 return Optional.empty();
             }
-            return Optional.of(new KeeperSocket(data).ps());
+            return Optional.of(new KeeperSocket(data).psWithExposure());
         } catch (CliException e) {
             throw new IOException(e.getMessage(), e);
         } catch (IOException e) {

@@ -33,6 +33,11 @@ final class KeeperSocket {
         return send(new JsonFields().text("do", "ps").toObject());
     }
 
+    /** Like {@link #ps}. Keepers from 0.7.0 on add a warning if units can read secrets, which takes them longer. */
+    JsonObject psWithExposure() {
+        return send(new JsonFields().text("do", "ps").text("exposure", "true").toObject());
+    }
+
     /**
      * Sends a request.
      *

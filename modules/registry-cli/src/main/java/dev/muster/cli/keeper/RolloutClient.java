@@ -43,8 +43,12 @@ final class RolloutClient {
             throw new CliException(ExitCode.INVALID, "a manifest is invalid, so nothing was changed");
         }
         JsonElement id = plan.remove("rollout");
+        JsonElement exposure = plan.remove("exposure");
         List<JsonObject> changes = UnitView.objects(plan, "changes");
         print(plan, changes);
+        if (exposure != null) {
+            context.output().printMessage("warning: " + exposure.getAsString());
+        }
         if (id == null) {
             return changes.isEmpty() ? ExitCode.OK : ExitCode.DIFFERS;
         }

@@ -373,6 +373,21 @@ final class KeeperCommandTest {
     }
 
     @Test
+    void readableSecretsAreAWarningOfApplyAndANoteOfDoctor() {
+        answer = "{\"changes\":[],\"units\":[]}";
+        Run without = run("keeper", "apply", "--dry-run", "-w", "json");
+        String text = "the unit a can read the private key or token of the node; 'hosts.sh setup' separates them";
+        answer = "{\"changes\":[],\"units\":[],\"exposure\":\"" + text + "\"}";
+        assertThat(run("keeper", "apply", "--dry-run", "-w", "json"))
+                .isEqualTo(new Run(0, without.data(), "warning: " + text + "\n"));
+
+        shell.environment.put("MUSTER_KEEPER_DATA", folder.toString());
+        assertThat(shell.run("doctor", "--endpoints", "127.0.0.1:1", "-w", "simple").data())
+                .containsPattern("note\t.*the unit a can read.*hosts.sh setup");
+        assertThat(orders).contains("{\"do\":\"ps\",\"exposure\":\"true\"}");
+    }
+
+    @Test
     void lastLinesGoOnInTheOlderFile() throws IOException {
         Files.writeString(folder.resolve("orders.log.1"), "line 1\nline 2\nli");
         Path log = Files.writeString(folder.resolve("orders.log"), "ne 3\nline 4\n");
