@@ -12,6 +12,7 @@ import dev.muster.keeper.incident.IncidentArchive;
 import dev.muster.keeper.incident.IncidentJournal;
 import dev.muster.keeper.incident.IncidentUploader;
 import dev.muster.keeper.probe.Prober;
+import dev.muster.keeper.process.Account;
 import dev.muster.keeper.process.Launcher;
 import dev.muster.keeper.process.Processes;
 import dev.muster.keeper.process.Signals;
@@ -21,6 +22,7 @@ import dev.muster.keeper.rollout.HostUnits;
 import dev.muster.keeper.rollout.Operations;
 import dev.muster.keeper.rollout.Shutdown;
 import dev.muster.keeper.rollout.Startup;
+import dev.muster.keeper.takeover.Takeover;
 import dev.muster.keeper.unit.Unit;
 import dev.muster.keeper.unit.context.KeeperContext;
 import dev.muster.keeper.unit.context.PortAllocator;
@@ -124,7 +126,29 @@ final class Keeper implements AutoCloseable {
      * @throws IOException if a folder cannot be read or written
      */
     static Keeper start(KeeperConfig config) throws IOException, KeeperException {
+        secureData(config);
         return new Keeper(config);
+    }
+
+    /**
+     * Has to precede each use of the data folder. Takes the folder over if it belongs to the default user.
+     *
+     * @throws KeeperException if another keeper prevents that
+     */
+    static void secureData(KeeperConfig config) throws IOException, KeeperException {
+        Optional<String> user = config.defaultUser();
+        if (user.isEmpty()) {
+            Takeover.requireNoneUnfinished(config.data());
+        } else if (!new Takeover(
+                        config.data(),
+                        config.archive(),
+                        config.manifests(),
+                        config.host(),
+                        Account.named(user.get()),
+                        () -> {})
+                .run()) {
+            throw inUse(config.data());
+        }
     }
 
     /** Drains and stops all units, and returns when they are down. */
@@ -293,7 +317,11 @@ final class Keeper implements AutoCloseable {
             LOG.debug("another keeper in this process has locked the folder", e);
         }
         channel.close();
-        throw new KeeperException(data + ": another keeper uses it (expected: one keeper for each folder)");
+        throw inUse(data);
+    }
+
+    private static KeeperException inUse(Path data) {
+        return new KeeperException(data + ": another keeper uses it (expected: one keeper for each folder)");
     }
 
     private static void createPrivateFolder(Path folder) throws IOException {

@@ -76,6 +76,8 @@ public final class Main {
         }
         try {
             if (daemon) {
+                // The log of the background process is in that folder.
+                Keeper.secureData(config);
                 Daemon.start(config.data());
                 exit(ExitCode.OK);
                 return;

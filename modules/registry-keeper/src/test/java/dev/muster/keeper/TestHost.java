@@ -158,6 +158,11 @@ final class TestHost {
         }
     }
 
+    /** Waits for the end of the keeper's process, and returns its exit code. */
+    int awaitExit() throws InterruptedException {
+        return process.process().waitFor();
+    }
+
     /** Kills the keeper's process with SIGKILL. */
     void killProcess() {
         process.kill();

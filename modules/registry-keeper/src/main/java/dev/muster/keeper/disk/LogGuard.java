@@ -6,8 +6,10 @@ import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +49,20 @@ public final class LogGuard {
             guard(log);
             tails.remove(log);
             var unused = link(log).toFile().delete();
+        }
+    }
+
+    /**
+     * Renames a file to {@code NAME.old} if it belongs to this user, whose processes may still have it open. No supervised process may
+     * write to it.
+     */
+    public synchronized void setAside(Path log, String user) throws IOException {
+        for (Path file : List.of(log, older(log))) {
+            if (Files.exists(file) && Files.getOwner(file).getName().equals(user)) {
+                tails.remove(file);
+                Files.deleteIfExists(link(file));
+                Files.move(file, Path.of(file + ".old"), StandardCopyOption.REPLACE_EXISTING);
+            }
         }
     }
 

@@ -88,6 +88,11 @@ public final class IncidentArchive {
         return archive;
     }
 
+    /** The time of the complete incident that has a folder with this name; empty for any other name. */
+    public static Optional<Instant> timeOf(String folder) {
+        return IncidentName.parse(folder).map(IncidentName::at);
+    }
+
     public Path root() {
         return root;
     }

@@ -11,6 +11,9 @@ import java.util.Optional;
  * process stay as they were. Keys that describe the host or a policy apply at once. Stateless.
  */
 public final class RunningManifest {
+    /** Suffices to stop a process whose manifest is gone, and was not stored or is not trusted. */
+    public static final Manifest.Source UNKNOWN_PROGRAM = new Manifest.Source("", "argv: [/bin/false]", 0);
+
     private RunningManifest() {}
 
     /** The manifest for a process that {@code started} has started. */

@@ -33,9 +33,6 @@ import org.slf4j.LoggerFactory;
 public final class HostUnits implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HostUnits.class);
 
-    /** Suffices to stop a process whose manifest is gone, and which a keeper up to release 0.5.0 has started. */
-    private static final Manifest.Source UNKNOWN_PROGRAM = new Manifest.Source("", "argv: [/bin/false]", 0);
-
     private final KeeperContext context;
     private final KeeperContext.RegistryAccess registry;
     private final Path folder;
@@ -116,7 +113,7 @@ public final class HostUnits implements AutoCloseable {
     /** The manifest that a leftover had last. */
     public Manifest lastManifest(String name) {
         return storedManifest(name)
-                .or(() -> RunningManifest.stored(name, UNKNOWN_PROGRAM, context.defaultUser()))
+                .or(() -> RunningManifest.stored(name, RunningManifest.UNKNOWN_PROGRAM, context.defaultUser()))
                 .orElseThrow();
     }
 

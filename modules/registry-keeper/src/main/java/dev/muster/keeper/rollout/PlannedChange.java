@@ -53,7 +53,10 @@ public record PlannedChange(String unit, Verb verb, Optional<Target> target, Str
                         .filter(deployer -> deployer.hasOtherVariables(target.variables()))
                         .isPresent();
         if (hasOtherVariables) {
-            differences.add("environment-file: other variables");
+            differences.add(
+                    unit.deployer().filter(UnitDeployer::hasDroppedManifest).isPresent()
+                            ? "manifest: changed before the takeover"
+                            : "environment-file: other variables");
         }
         boolean needsProcess = next.hasProcess()
                 && (target.isAlwaysReplaced()

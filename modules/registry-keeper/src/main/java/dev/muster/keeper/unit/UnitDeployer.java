@@ -10,6 +10,7 @@ import dev.muster.keeper.unit.deployment.Deployment;
 import dev.muster.keeper.unit.deployment.DeploymentOptions;
 import dev.muster.keeper.unit.deployment.DeploymentText;
 import dev.muster.keeper.unit.deployment.Deployments;
+import dev.muster.keeper.unit.lifecycle.ProcessRecord;
 import dev.muster.keeper.unit.lifecycle.UnitProcess;
 import dev.muster.keeper.unit.program.UnitPrograms;
 import dev.muster.keeper.unit.program.UnitSecrets;
@@ -64,6 +65,11 @@ public final class UnitDeployer {
     /** Whether the last process got other variables than those with this digest. */
     public boolean hasOtherVariables(String digest) {
         return !machine.serving().variables().orElse(digest).equals(digest);
+    }
+
+    /** Whether the last process was started from a manifest that a takeover has dropped. */
+    public boolean hasDroppedManifest() {
+        return machine.serving().variables().equals(Optional.of(ProcessRecord.OF_ANOTHER_FILE));
     }
 
     /** Changes when the process exits or is replaced, but not when it is recycled. */

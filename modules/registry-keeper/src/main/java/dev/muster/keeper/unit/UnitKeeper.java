@@ -416,6 +416,7 @@ final class UnitKeeper implements Unit {
     private void launch(UnitProcess process) {
         ProcessDriver driver = observer(process).driver();
         Path log = context.log(unit(), process.slot());
+        leaveLogsOfDefaultUser(process.manifest(), log);
         context.logs().guard(log);
         if (machine.deployments().isTrying(process)) {
             deployer.launching(log);
@@ -436,9 +437,23 @@ final class UnitKeeper implements Unit {
         int slot = machine.serving().slot();
         // The running process has the other log.
         int free = machine.serving().phase() == Phase.DOWN ? slot : 1 - slot;
+        leaveLogsOfDefaultUser(target, context.log(unit(), free));
         deployer.launching(context.log(unit(), free));
         return new UnitPrograms(target, free, secrets, context)
                 .startCommand(target.launch().before(), marker);
+    }
+
+    /** Through an open descriptor, a process of the default user could read the output of another user, and forge memory errors. */
+    private void leaveLogsOfDefaultUser(Manifest manifest, Path log) {
+        Optional<String> user = manifest.defaultUser();
+        if (user.isPresent() && !user.equals(manifest.launch().user())) {
+            try {
+                context.logs().setAside(log, user.get());
+                context.logs().setAside(context.failedLog(unit()), user.get());
+            } catch (IOException e) {
+                LOG.warn("{}: cannot replace the log that user {} has had: {}", unit(), user.get(), e.toString());
+            }
+        }
     }
 
     private UnitPrograms programs() {

@@ -28,6 +28,9 @@ public record ProcessRecord(
         Map<String, Integer> ports,
         String claim,
         @Nullable Details details) {
+    /** In place of the digest of variables: the process was started from another text, which a takeover has dropped. */
+    public static final String OF_ANOTHER_FILE = "another file";
+
     /**
      * What the next keeper needs to continue with a process.
      *

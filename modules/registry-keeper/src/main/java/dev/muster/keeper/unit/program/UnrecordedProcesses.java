@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -35,11 +36,15 @@ import org.slf4j.LoggerFactory;
  * event loop.
  */
 public final class UnrecordedProcesses {
+    /** Follows the unit in the name of a note. */
+    public static final String NOTE = "+unrecorded+";
+
+    private static final Pattern PROCESS = Pattern.compile("(.+)\\+([0-9]{1,18})\\+([0-9]{1,18})");
     private static final Logger LOG = LoggerFactory.getLogger(UnrecordedProcesses.class);
 
     private final KeeperContext context;
     private final Path directory;
-    private final String prefix;
+    private final String unit;
     private final Map<ProcessId, Path> notes = new HashMap<>();
     private final List<ProcessFamily> stopping = new ArrayList<>();
     private Instant killAt = Instant.MAX;
@@ -48,24 +53,32 @@ public final class UnrecordedProcesses {
     public UnrecordedProcesses(String unit, KeeperContext context) throws IOException {
         this.context = context;
         this.directory = context.data().resolve("units");
-        this.prefix = unit + "+unrecorded+";
-        Pattern note = Pattern.compile(Pattern.quote(prefix) + "(.+)\\+([0-9]{1,18})\\+([0-9]{1,18})");
+        this.unit = unit;
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
             for (Path file : files) {
-                Matcher name = note.matcher(String.valueOf(file.getFileName()));
-                if (name.matches()) {
-                    notes.put(
-                            new ProcessId(name.group(1), Long.parseLong(name.group(2)), Long.parseLong(name.group(3))),
-                            file);
-                }
+                noted(unit, String.valueOf(file.getFileName())).ifPresent(id -> notes.put(id, file));
             }
         }
+    }
+
+    /** The name of the file that tells a keeper to stop this process. */
+    public static String noteOf(String unit, ProcessId id) {
+        return unit + NOTE + id.boot() + "+" + id.pid() + "+" + id.startTicks();
+    }
+
+    /** The process that the name of a file notes for this unit. */
+    public static Optional<ProcessId> noted(String unit, String file) {
+        return Optional.of(file)
+                .filter(name -> name.startsWith(unit + NOTE))
+                .map(name -> PROCESS.matcher(name.substring(unit.length() + NOTE.length())))
+                .filter(Matcher::matches)
+                .map(id -> new ProcessId(id.group(1), Long.parseLong(id.group(2)), Long.parseLong(id.group(3))));
     }
 
     /** Tells the next keeper of a process that the unit's file may lack. */
     public void note(ProcessId id) {
         if (!notes.containsKey(id) && context.processes().isAlive(id)) {
-            Path file = directory.resolve(prefix + id.boot() + "+" + id.pid() + "+" + id.startTicks());
+            Path file = directory.resolve(noteOf(unit, id));
             try {
                 notes.put(id, Files.createFile(file));
             } catch (IOException e) {

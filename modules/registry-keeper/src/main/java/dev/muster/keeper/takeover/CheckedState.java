@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.takeover;
+
+import dev.muster.keeper.process.ProcessId;
+import java.util.List;
+
+/**
+ * What root may use of the state of a unit. Immutable.
+ *
+ * @param json the content of the unit's new file
+ * @param hasProcess whether a process of the unit runs
+ * @param surplus the processes of the default user that have to stop
+ * @param warnings for the operator
+ */
+record CheckedState(String json, boolean hasProcess, List<ProcessId> surplus, List<String> warnings) {}

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.takeover;
+
+import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.process.Account;
+import dev.muster.keeper.process.Launcher;
+import dev.muster.keeper.process.ProcessId;
+import dev.muster.keeper.process.Processes;
+import dev.muster.keeper.rights.UserIds;
+import java.util.Optional;
+
+/** Tells the processes and units of the default user from all others. Thread-safe. */
+final class UserProcesses {
+    private final Processes processes = new Processes();
+    private final Account user;
+
+    UserProcesses(Account user) {
+        this.user = user;
+    }
+
+    /** Whether the process runs now, and only as the user. An id that matches no process could match a later one of root. */
+    boolean owns(ProcessId id) {
+        return UserIds.of(id.pid()).equals(Optional.of(new UserIds(user.id(), user.id(), user.id())))
+                && processes.isAlive(id);
+    }
+
+    /** Whether the user could signal each process that has a mark of the keeper with this journal. */
+    boolean ownsAllWithMarksOf(String journal) {
+        return processes
+                .findWithVariable(line -> line.startsWith(Launcher.MARK_VARIABLE + "=" + journal + "/"))
+                .stream()
+                .flatMap(id -> UserIds.of(id.pid()).stream())
+                .allMatch(ids -> ids.acceptsSignalsOf(user.id()));
+    }
+
+    /** Whether the programs of this manifest run as the user. */
+    boolean isUserOf(Manifest manifest) {
+        return manifest.launch()
+                .user()
+                .filter(name -> name.equals(user.name()) || name.equals(user.uid()))
+                .isPresent();
+    }
+}
