@@ -305,7 +305,7 @@ final class TakeoverTest {
         Files.writeString(host.data().resolve("logs/a.log"), "output");
         Files.writeString(Files.createDirectory(host.data().resolve(BUNDLE)).resolve("bundle.json"), "{}");
         change("a", state -> state.addProperty("claim", "7@1@cluster"));
-String forged = state("a").toString().replace("argv:", "user: root\\nargv:");
+        String forged = state("a").toString().replace("argv:", "user: root\\nargv:");
         int step = 0;
         for (boolean isInterrupted = true; isInterrupted; ) {
             step++;
@@ -325,7 +325,10 @@ String forged = state("a").toString().replace("argv:", "user: root\\nargv:");
                 }
                 assertThat(takeover(() -> {}).run()).isTrue();
             }
-            assertThat(stateFile("a")).content().contains("\"pid\":" + pid, "7@1@cluster").doesNotContain("user: root");
+            assertThat(stateFile("a"))
+                    .content()
+                    .contains("\"pid\":" + pid, "7@1@cluster")
+                    .doesNotContain("user: root");
             assertThat(host.log("a")).isEqualTo("output");
             assertThat(Files.getOwner(host.data().resolve(BUNDLE).resolve("bundle.json"))
                             .getName())
