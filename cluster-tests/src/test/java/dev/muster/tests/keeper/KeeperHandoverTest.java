@@ -97,7 +97,8 @@ final class KeeperHandoverTest {
         assertListedUntil(stopped.plus(LEASE.dividedBy(2)));
         // The command has to connect to a new leader, after it could have read the new files.
         TestNode leader = cluster.awaitLeader();
-        leader.restart();
+        leader.stop();
+        leader.start();
         leader.awaitReady();
         client.cluster().transferLeadership(leader.name());
         assertListedUntil(Instant.now().plus(LEASE).plusSeconds(2));

@@ -75,7 +75,9 @@ final class ConvertedKeeperTest {
     void unitsOfARootKeeperWouldLoseRootUnlessItHasADefaultUser() throws IOException {
         host.startProcess();
         awaitKeeper();
-        assertThat(problems()).contains("a.yaml: the keeper already runs as root").hasLineCount(1);
+        assertThat(problems())
+                .contains("a.yaml: the keeper already runs as root")
+                .hasLineCount(1);
         assertThat(problems("--resumed")).isEmpty();
         host.killProcess();
         assertThat(problems()).contains("already runs as root");
@@ -100,7 +102,8 @@ final class ConvertedKeeperTest {
                 "--node-data=" + host.data().resolveSibling("node"),
                 "--tls=" + host.data().resolveSibling("tls"),
                 "--default-user=nobody");
-        List<String> lines = Conversion.run(Stream.concat(words, Stream.of(flags)).toList(), "host");
+        List<String> lines =
+                Conversion.run(Stream.concat(words, Stream.of(flags)).toList(), "host");
         return String.join("\n", lines.subList(0, lines.size() - 1));
     }
 }

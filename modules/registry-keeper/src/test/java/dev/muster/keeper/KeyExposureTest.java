@@ -59,7 +59,8 @@ final class KeyExposureTest {
         assertThat(warning(Optional.empty())).isEmpty();
         host.unit("a", SLEEP);
         assertThat(warning(Optional.empty()))
-                .startsWith("the unit a can read the private key or token of the keeper and the node; 'hosts.sh setup'");
+                .startsWith(
+                        "the unit a can read the private key or token of the keeper and the node; 'hosts.sh setup'");
         assertThat(warning(NOBODY)).contains("token of the node;");
     }
 
@@ -68,7 +69,8 @@ final class KeyExposureTest {
         host.unit("node", node, "user: daemon");
         host.unit("a", SLEEP);
         assertThat(warning(NOBODY)).isEmpty();
-        Files.setAttribute(nodeKey, "unix:gid", Integer.valueOf(Account.named("nobody").gid()));
+        Files.setAttribute(
+                nodeKey, "unix:gid", Integer.valueOf(Account.named("nobody").gid()));
         assertThat(warning(NOBODY)).contains("token of the node;");
         chmod(keeperKey, 0644);
         assertThat(warning(NOBODY)).contains("token of the keeper and the node;");

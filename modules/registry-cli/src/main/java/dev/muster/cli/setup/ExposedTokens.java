@@ -79,8 +79,12 @@ final class ExposedTokens {
                 messages.accept(file + ": only the first " + MAX_BYTES + " bytes are searched for tokens");
             }
         }
-        List<String> tokens =
-                GENERATED.matcher(text).results().map(MatchResult::group).distinct().toList();
+        List<String> tokens = GENERATED
+                .matcher(text)
+                .results()
+                .map(MatchResult::group)
+                .distinct()
+                .toList();
         if (tokens.isEmpty() && WORD.matcher(text).matches()) {
             tokens = List.of(text);
         }

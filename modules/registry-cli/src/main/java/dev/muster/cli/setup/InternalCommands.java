@@ -75,7 +75,8 @@ public final class InternalCommands {
 
     @Command(name = "admit", header = "Gives principals a role, and a certificate with their name.")
     int admit(@Parameters(paramLabel = "NAME=ROLE", arity = "1..*", description = "A principal.") List<String> words) {
-        List<Admissions.Wanted> wanted = words.stream().map(Admissions.Wanted::parse).toList();
+        List<Admissions.Wanted> wanted =
+                words.stream().map(Admissions.Wanted::parse).toList();
         return repeat(client -> admissions(client).admit(wanted));
     }
 
@@ -90,7 +91,9 @@ public final class InternalCommands {
         return repeat(client -> tokens.revoke(client.access()));
     }
 
-    @Command(name = "retire-keeper", header = "Revokes the certificate that all keepers have shared, unless it is in use.")
+    @Command(
+            name = "retire-keeper",
+            header = "Revokes the certificate that all keepers have shared, unless it is in use.")
     int retireKeeper() {
         return repeat(client -> new SharedKeeperCertificate(client, new Waiting(context))
                 .retire()
@@ -105,7 +108,8 @@ public final class InternalCommands {
             throws IOException {
         String name = host == null ? LeaseHold.defaultHost() : host;
         try (FrozenTls tls = FrozenTls.of(context.settings().tls())) {
-            CommandSettings settings = settings(endpoints(), LeaseHold.LEADER_TIMEOUT).with(tls.files());
+            CommandSettings settings =
+                    settings(endpoints(), LeaseHold.LEADER_TIMEOUT).with(tls.files());
             return context.callWithoutDiscovery(settings, client -> {
                 tls.deleteCopies();
                 new LeaseHold(client, name, new Waiting(context), context.console()).run();

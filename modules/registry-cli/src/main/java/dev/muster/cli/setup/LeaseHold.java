@@ -66,7 +66,8 @@ final class LeaseHold {
         try {
             return waiting.retry(LEADER_TIMEOUT, () -> listed().filter(this::renew));
         } catch (MusterException e) {
-            // Also if the files are no longer those of the keeper. A failure would keep a script from ever restarting it.
+            // Also if the files are no longer those of the keeper. A failure would keep a script from ever restarting
+            // it.
             console.printMessage("warning: the units of host " + host + " may be unlisted while their keeper restarts,"
                     + " because its lease cannot be renewed: " + e.detail());
             return Optional.empty();

@@ -99,7 +99,8 @@ final class SharedKeeperCertificate {
                 .filter(loss -> loss.acknowledgedBy().isEmpty() || loss.inMaintenance())
                 .filter(loss -> !hadAnotherPrincipal(loss, principal))
                 .map(loss -> "the lost keeper of host " + loss.key().id() + " (if it will not return, run: muster"
-                        + " --namespace muster losses acknowledge keeper/" + loss.key().id() + ")")
+                        + " --namespace muster losses acknowledge keeper/"
+                        + loss.key().id() + ")")
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 

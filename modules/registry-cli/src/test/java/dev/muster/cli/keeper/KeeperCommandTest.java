@@ -382,7 +382,8 @@ final class KeeperCommandTest {
                 .isEqualTo(new Run(0, without.data(), "warning: " + text + "\n"));
 
         shell.environment.put("MUSTER_KEEPER_DATA", folder.toString());
-        assertThat(shell.run("doctor", "--endpoints", "127.0.0.1:1", "-w", "simple").data())
+        assertThat(shell.run("doctor", "--endpoints", "127.0.0.1:1", "-w", "simple")
+                        .data())
                 .containsPattern("note\t.*the unit a can read.*hosts.sh setup");
         assertThat(orders).contains("{\"do\":\"ps\",\"exposure\":\"true\"}");
     }

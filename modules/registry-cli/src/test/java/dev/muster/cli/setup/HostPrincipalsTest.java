@@ -109,7 +109,9 @@ final class HostPrincipalsTest {
     void sharedCertificateStaysUntilTheLeaseOfItsLastKeeperHasEnded() {
         tour("admit keeper=keeper keeper.a=keeper");
         MusterClient former = keeper("keeper", "alpha");
-        assertThat(tour("retire-keeper").data()).contains("stays valid", "host alpha").hasLineCount(1);
+        assertThat(tour("retire-keeper").data())
+                .contains("stays valid", "host alpha")
+                .hasLineCount(1);
 
         keeper("keeper.a", "alpha");
         assertThat(finishInFastTime(start("retire-keeper")).data()).contains("stays valid", "client muster-keeper");

@@ -57,8 +57,8 @@ record Adaptation(HostUnit unit, HostUnit result) {
         if (control.isPresent()) {
             throw new IOException(control.get() + " (expected: a path that only root can change); use chown and chmod");
         }
-        Manifest.Source source =
-                new Manifest.Source(manifest.source().host(), text, manifest.source().copy());
+        Manifest.Source source = new Manifest.Source(
+                manifest.source().host(), text, manifest.source().copy());
         Optional<Manifest> parsed = RunningManifest.stored(manifest.unit(), source, Optional.empty())
                 .filter(result -> result.launch().user().equals(unit.newUser()))
                 .filter(result -> result.environment().equals(environment));

@@ -86,8 +86,9 @@ final class Backups {
                             + "', or move the backups"));
             if (List.of(layout.manifests(), layout.keeperData(), layout.nodeData(), layout.tls()).stream()
                     .anyMatch(other -> other.startsWith(real) || real.startsWith(other))) {
-                report.problem(subject + " overlaps with other files of Muster (expected: a directory of its own, which "
-                        + Layout.BACKUP_USER + " will own); move the backups");
+                report.problem(
+                        subject + " overlaps with other files of Muster (expected: a directory of its own, which "
+                                + Layout.BACKUP_USER + " will own); move the backups");
                 return;
             }
             try (ForeignTree tree = ForeignTree.open(real)) {
@@ -119,7 +120,8 @@ final class Backups {
                 secrets.add(file.normalize());
                 if (control.isPresent()) {
                     report.problem(unit.file() + ": user " + layout.services() + " could redirect the secret " + file
-                            + ", because " + control.get() + " (expected: a directory of root); move it to /etc/muster");
+                            + ", because " + control.get()
+                            + " (expected: a directory of root); move it to /etc/muster");
                 } else {
                     addSecret(file.toRealPath(), option.equals("token-file"));
                 }

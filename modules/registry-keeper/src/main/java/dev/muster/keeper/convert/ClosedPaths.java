@@ -29,9 +29,10 @@ final class ClosedPaths {
             return;
         }
         Set<String> reported = new HashSet<>();
-        NamedPaths.of(unit).forEach((path, key) -> objection(unit, path)
-                .filter(reported::add)
-                .ifPresent(text -> report.problem(unit.file() + ": " + key + " names " + text + APPLY)));
+        NamedPaths.of(unit)
+                .forEach((path, key) -> objection(unit, path)
+                        .filter(reported::add)
+                        .ifPresent(text -> report.problem(unit.file() + ": " + key + " names " + text + APPLY)));
     }
 
     private Optional<String> objection(HostUnit unit, Path path) {
@@ -63,7 +64,8 @@ final class ClosedPaths {
                 .filter(path::startsWith)
                 .findFirst()
                 .map(directory -> "a path in the backup directory " + directory + " (expected: none, because only "
-                        + Layout.BACKUP_USER + " will have access); use --then of the backup unit, or another directory");
+                        + Layout.BACKUP_USER
+                        + " will have access); use --then of the backup unit, or another directory");
     }
 
     private static String inside(Path directory, String user) {
@@ -73,8 +75,10 @@ final class ClosedPaths {
 
     private String ownCertificate(HostUnit unit) {
         String name = unit.manifest().name();
-        return " (expected: a certificate of its own); where the CA is, run 'muster tls add " + name + "', 'muster access"
-                + " grant " + name + " ROLE' (a checker or mirror needs the role keeper) and 'muster access certificate "
+        return " (expected: a certificate of its own); where the CA is, run 'muster tls add " + name
+                + "', 'muster access"
+                + " grant " + name
+                + " ROLE' (a checker or mirror needs the role keeper) and 'muster access certificate "
                 + name + " " + name + "'; on this host, run 'install -g " + layout.services() + " -m 0640 " + name
                 + ".pem " + name + "-key.pem " + layout.tls() + "', name these files in the manifest";
     }

@@ -115,9 +115,10 @@ public final class Conversion {
             units.stream()
                     .filter(unit -> unit.manifest().hasProcess()
                             && unit.manifest().launch().user().isEmpty())
-                    .forEach(unit -> report.problem(unit.file() + ": the keeper already runs as root, so this unit would"
-                            + " lose the rights of root (expected: a 'user' in each manifest); add 'user: "
-                            + layout.services() + "' or 'user: root', and run 'muster keeper apply'"));
+                    .forEach(
+                            unit -> report.problem(unit.file() + ": the keeper already runs as root, so this unit would"
+                                    + " lose the rights of root (expected: a 'user' in each manifest); add 'user: "
+                                    + layout.services() + "' or 'user: root', and run 'muster keeper apply'"));
         }
     }
 
@@ -158,10 +159,12 @@ public final class Conversion {
         }
         String user = unit.manifest().launch().user().orElseThrow();
         if (isNode && !unit.namesRoot()) {
-            report.problem(unit.file() + ": user " + user + " would lose the data and the key of the node (expected: user: "
-                    + Layout.NODE_USER + "); change that line");
+            report.problem(
+                    unit.file() + ": user " + user + " would lose the data and the key of the node (expected: user: "
+                            + Layout.NODE_USER + "); change that line");
         } else {
-            report.note("unit " + unit.manifest().unit() + " keeps its user " + user + ", its files and its credentials");
+            report.note(
+                    "unit " + unit.manifest().unit() + " keeps its user " + user + ", its files and its credentials");
         }
     }
 

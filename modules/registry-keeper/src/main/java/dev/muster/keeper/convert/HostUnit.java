@@ -42,6 +42,9 @@ record HostUnit(Manifest manifest, Path file, MusterCall call, Optional<String> 
     }
 
     boolean namesRoot() {
-        return manifest.launch().user().filter(name -> name.equals("root") || name.equals("0")).isPresent();
+        return manifest.launch()
+                .user()
+                .filter(name -> name.equals("root") || name.equals("0"))
+                .isPresent();
     }
 }

@@ -53,7 +53,9 @@ public record KeyExposure(List<Path> keeperFiles, boolean keeperHasSecret, Path 
                 ? Optional.empty()
                 : Optional.of((readers.size() == 1 ? "the unit " : "the units ")
                         + readers.stream().limit(MAX_NAMED_UNITS).collect(Collectors.joining(", "))
-                        + (readers.size() > MAX_NAMED_UNITS ? " and " + (readers.size() - MAX_NAMED_UNITS) + " more" : "")
+                        + (readers.size() > MAX_NAMED_UNITS
+                                ? " and " + (readers.size() - MAX_NAMED_UNITS) + " more"
+                                : "")
                         + " can read the private key or token of " + String.join(" and ", owners)
                         + "; 'hosts.sh setup' gives the keeper, the node and the services separate users");
     }

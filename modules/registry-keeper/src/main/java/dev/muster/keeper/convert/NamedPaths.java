@@ -75,7 +75,8 @@ final class NamedPaths {
         for (Path start = path; start != null; start = start.getParent()) {
             try {
                 if (ResolvedPath.of(start).controlByOthers().isEmpty()) {
-                    found.putIfAbsent(start.toRealPath().resolve(start.relativize(path)).normalize(), key);
+                    found.putIfAbsent(
+                            start.toRealPath().resolve(start.relativize(path)).normalize(), key);
                     return;
                 }
             } catch (IOException missing) {

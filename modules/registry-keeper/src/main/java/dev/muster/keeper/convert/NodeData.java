@@ -47,8 +47,8 @@ final class NodeData {
         try {
             Optional<String> control = layout.controlOf(ResolvedPath.of(directory));
             if (control.isPresent()) {
-                report.problem("user " + layout.services() + " could redirect " + directory + ", because " + control.get()
-                        + " (expected: a path that only root can change); use chown and chmod");
+                report.problem("user " + layout.services() + " could redirect " + directory + ", because "
+                        + control.get() + " (expected: a path that only root can change); use chown and chmod");
                 return;
             }
             try (ForeignTree tree = ForeignTree.open(directory)) {
@@ -72,9 +72,11 @@ final class NodeData {
             } else if (name.startsWith(".")) {
                 report.fact("home", name);
             } else {
-                report.problem(layout.nodeData().resolve(entry) + " is not a file of the node (expected: only those, and"
-                        + " hidden files, because only " + Layout.NODE_USER + " will have access); move it elsewhere, and"
-                        + " change the units that use it");
+                report.problem(
+                        layout.nodeData().resolve(entry) + " is not a file of the node (expected: only those, and"
+                                + " hidden files, because only " + Layout.NODE_USER
+                                + " will have access); move it elsewhere, and"
+                                + " change the units that use it");
             }
         }
         return ofNode;

@@ -35,7 +35,8 @@ final class OwnUserCheck {
             NodeFiles.of(unit.manifest(), call)
                     .data()
                     .filter(data -> !data.equals(layout.nodeData()))
-                    .ifPresent(data -> report.problem(unit.file() + ": the node has its data in " + data + " (expected: "
+                    .ifPresent(data -> report.problem(unit.file() + ": the node has its data in " + data
+                            + " (expected: "
                             + layout.nodeData() + ", the only directory that " + user + " gets); mount it there, and"
                             + " change the setting 'data'"));
         } else {
@@ -48,7 +49,8 @@ final class OwnUserCheck {
     void requireSameAuthority() {
         Optional<Path> other = unit.call().file("cacert").filter(file -> !file.equals(layout.authorities()));
         if (other.isPresent() && !isCopyOfAuthorities(other.get())) {
-            report.problem(unit.file() + ": it trusts " + other.get() + ", so it may back up another cluster (expected: "
+            report.problem(unit.file() + ": it trusts " + other.get()
+                    + ", so it may back up another cluster (expected: "
                     + layout.authorities() + ", because it will get a certificate of this cluster); name that file, or"
                     + " move the unit to a host of its cluster");
         }
@@ -84,7 +86,8 @@ final class OwnUserCheck {
                             + (Files.isDirectory(obstacle) ? "x " : rights == UserAccess.READ ? "r " : "rx ") + obstacle
                             + "'"));
         } catch (IOException e) {
-            report.problem(unit.file() + ": " + FileProblem.text(e) + " (expected: a file for " + user + "); restore it");
+            report.problem(
+                    unit.file() + ": " + FileProblem.text(e) + " (expected: a file for " + user + "); restore it");
         }
     }
 }

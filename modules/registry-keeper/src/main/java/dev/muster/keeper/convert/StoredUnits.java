@@ -10,6 +10,7 @@ import dev.muster.keeper.manifest.EnvironmentFile;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.RunningManifest;
 import dev.muster.keeper.rights.ForeignFiles;
+import dev.muster.keeper.takeover.Takeover;
 import dev.muster.keeper.unit.lifecycle.ProcessRecord;
 import dev.muster.keeper.unit.lifecycle.UnitManifests;
 import dev.muster.keeper.unit.store.UnitFile;
@@ -30,8 +31,9 @@ import java.util.Set;
 final class StoredUnits {
     private static final Gson JSON = new Gson();
     private static final int MAX_BYTES = 2 << 20;
-    private static final String CHANGED = "has changes that were not applied (expected: the manifest and the variables with"
-            + " which it runs); run 'muster keeper apply', or undo the changes";
+    private static final String CHANGED =
+            "has changes that were not applied (expected: the manifest and the variables with"
+                    + " which it runs); run 'muster keeper apply', or undo the changes";
 
     private final Layout layout;
     private final Report report;
@@ -42,6 +44,12 @@ final class StoredUnits {
     }
 
     void compare(List<HostUnit> units) {
+        try {
+            Takeover.requireNoneUnfinished(layout.keeperData());
+        } catch (IOException unfinished) {
+            report.note("the state of the units is not compared with their manifests: " + unfinished.getMessage());
+            return;
+        }
         Set<String> stored = new HashSet<>();
         try (ForeignTree data = ForeignTree.open(layout.keeperData());
                 ForeignTree states = data.enter(Path.of("units"))) {
@@ -89,26 +97,31 @@ final class StoredUnits {
             // An interrupted conversion may have left this unit in any state of its deployment.
             return unit.get().isAdapted() ? Optional.empty() : difference(content, unit.get());
         } catch (IOException | RuntimeException damaged) {
-            return Optional.of("has a damaged state (expected: a file of the keeper); stop the unit, and remove " + path);
+            return Optional.of(
+                    "has a damaged state (expected: a file of the keeper); stop the unit, and remove " + path);
         }
     }
 
     /** Its reader has reported it. */
     private boolean hasInvalidManifest(String unit, List<HostUnit> valid) {
         return List.of(unit, unit.replaceFirst("-[0-9]+$", "")).stream()
-                .filter(name -> valid.stream().noneMatch(each -> each.manifest().name().equals(name)))
+                .filter(name ->
+                        valid.stream().noneMatch(each -> each.manifest().name().equals(name)))
                 .anyMatch(name -> Files.exists(layout.manifests().resolve(name + ".yaml")));
     }
 
     private Optional<String> difference(UnitFile.Content content, HostUnit unit) throws UnreadableFileException {
         UnitFile.Lifecycle lifecycle = content.lifecycle();
         if (content.deployment().isPresent() || (lifecycle != null && lifecycle.isRemoved())) {
-            return Optional.of("is being deployed (expected: no deployment); wait for its end, or run 'muster keeper cancel'");
+            return Optional.of(
+                    "is being deployed (expected: no deployment); wait for its end, or run 'muster keeper cancel'");
         }
         UnitManifests.Stored manifests = lifecycle == null ? null : lifecycle.manifests();
-        if (manifests != null && manifests.withheld() != null && !manifests.withheld().equals(manifests.process())) {
-            return Optional.of("keeps its former manifest after a failed deployment (expected: the manifest in " + unit.file()
-                    + "); correct that file or restore the former one, and run 'muster keeper apply'");
+        if (manifests != null
+                && manifests.withheld() != null
+                && !manifests.withheld().equals(manifests.process())) {
+            return Optional.of("keeps its former manifest after a failed deployment (expected: the manifest in "
+                    + unit.file() + "); correct that file or restore the former one, and run 'muster keeper apply'");
         }
         // The script corrects the manifest of the node, and restarts the node in any case.
         if (unit.isNode()) {
@@ -116,13 +129,15 @@ final class StoredUnits {
         }
         Manifest file = unit.manifest();
         boolean isChanged = manifests != null
-                && !YamlTree.read(manifests.loaded().text()).equals(YamlTree.read(file.source().text()));
+                && !YamlTree.read(manifests.loaded().text())
+                        .equals(YamlTree.read(file.source().text()));
         ProcessRecord.Details running = content.memo().process() == null ? null : content.details();
         return isChanged || (running != null && isOutdated(running, file)) ? Optional.of(CHANGED) : Optional.empty();
     }
 
     private boolean isOutdated(ProcessRecord.Details running, Manifest file) {
-        if (RunningManifest.isOutdated(RunningManifest.of(running.manifest().on(file.source().host()), file), file)) {
+        if (RunningManifest.isOutdated(
+                RunningManifest.of(running.manifest().on(file.source().host()), file), file)) {
             return true;
         }
         Manifest.Launch launch = file.launch();

@@ -22,10 +22,11 @@ final class UnitReader {
         }
         try {
             Manifests checked = Manifests.read(layout.manifests(), host, Optional.of(layout.services()));
-            checked.problems().forEach((name, lines) -> lines.lines()
-                    .filter(line -> !isAboutFutureUser(line))
-                    .forEach(line -> report.problem(
-                            layout.manifests().resolve(name + ".yaml") + ": " + withRemedy(line))));
+            checked.problems()
+                    .forEach((name, lines) -> lines.lines()
+                            .filter(line -> !isAboutFutureUser(line))
+                            .forEach(line -> report.problem(
+                                    layout.manifests().resolve(name + ".yaml") + ": " + withRemedy(line))));
             checked.misnamed()
                     .forEach((file, reason) -> report.problem(layout.manifests().resolve(file) + ": " + reason));
             List<HostUnit> units = Manifests.parse(layout.manifests(), host).units().stream()
@@ -41,7 +42,8 @@ final class UnitReader {
     }
 
     private static boolean isAboutFutureUser(String problem) {
-        return Stream.of(Layout.NODE_USER, Layout.BACKUP_USER).anyMatch(user -> problem.startsWith("user: " + user + " "));
+        return Stream.of(Layout.NODE_USER, Layout.BACKUP_USER)
+                .anyMatch(user -> problem.startsWith("user: " + user + " "));
     }
 
     private static String withRemedy(String problem) {

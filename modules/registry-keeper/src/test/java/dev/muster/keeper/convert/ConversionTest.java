@@ -87,7 +87,10 @@ final class ConversionTest {
                 "home .m2",
                 "checked yes");
 
-        assertThat(convert("check")).containsSubsequence(facts).hasSize(facts.size() + 1).anyMatch(line -> line.startsWith("note ~/bin/copy"));
+        assertThat(convert("check"))
+                .containsSubsequence(facts)
+                .hasSize(facts.size() + 1)
+                .anyMatch(line -> line.startsWith("note ~/bin/copy"));
         assertThat(read("keeper/backup.yaml")).isEqualTo(BACKUP);
         assertThat(convert("adapt")).containsSubsequence(facts).hasSize(facts.size() + 1);
         assertThat(convert("adapt")).isEqualTo(facts);
@@ -130,7 +133,9 @@ final class ConversionTest {
             })
     void otherStylesAreAdapted(String text) throws IOException {
         write("variables", "MUSTER_TOKEN_FILE=~/backup.token");
-        write("keeper/backup.yaml", text.replace("ARGV", "argv: [~/bin/muster, --timeout, 9s, backup, run, ~/backups]"));
+        write(
+                "keeper/backup.yaml",
+                text.replace("ARGV", "argv: [~/bin/muster, --timeout, 9s, backup, run, ~/backups]"));
         assertThat(problems("check")).isEmpty();
         assertThat(problems("adapt")).isEmpty();
         String adapted = read("keeper/backup.yaml");
@@ -149,7 +154,11 @@ final class ConversionTest {
     void manifestThatCannotBeAdaptedStays(String text, String problem) throws IOException {
         write("keeper/unit.yaml", text.replace("\\n", "\n"));
         for (String command : List.of("check", "adapt")) {
-            assertThat(problems(command)).singleElement().asString().contains("cannot be adapted", problem).doesNotContain("hidden");
+            assertThat(problems(command))
+                    .singleElement()
+                    .asString()
+                    .contains("cannot be adapted", problem)
+                    .doesNotContain("hidden");
         }
         assertThat(read("keeper/unit.yaml")).isEqualTo(text.replace("\\n", "\n"));
     }
@@ -174,7 +183,11 @@ final class ConversionTest {
         give(write("foreign", "A=b"));
         Files.createSymbolicLink(root.resolve("alias"), root.resolve("state"));
         write("keeper/unit.yaml", "argv: [/bin/true, ~/node-other, ~/tls/ca.pem]\n" + line);
-        assertThat(problems("check")).singleElement().asString().startsWith("problem ~/keeper/unit.yaml: ").contains(problem);
+        assertThat(problems("check"))
+                .singleElement()
+                .asString()
+                .startsWith("problem ~/keeper/unit.yaml: ")
+                .contains(problem);
     }
 
     @Test
@@ -187,7 +200,9 @@ final class ConversionTest {
     @Test
     void scriptLearnsOfNoPathThatTheServicesCouldRedirect() throws IOException {
         give(Files.createSymbolicLink(root.resolve("standby/link"), root.resolve("tls")));
-        write("keeper/backup.yaml", BACKUP.replace("~/backups", "~/standby/link").replace("~/backup.token", "~/standby/link/ca.pem"));
+        write(
+                "keeper/backup.yaml",
+                BACKUP.replace("~/backups", "~/standby/link").replace("~/backup.token", "~/standby/link/ca.pem"));
         assertThat(convert("check")).noneMatch(line -> line.matches("(backup|secret|token) .*"));
         assertThat(problems("check")).hasSize(2).allMatch(line -> line.contains("redirect"));
     }
@@ -195,12 +210,19 @@ final class ConversionTest {
     @Test
     void newUsersNeedTheirFiles() throws IOException {
         chmod(Files.createDirectories(root.resolve("closed/backups")).getParent(), 0750);
-        write("keeper/backup.yaml", BACKUP.replace("~/backups", "~/closed/backups").replace("tls/ca.pem", "muster.yaml"));
+        write(
+                "keeper/backup.yaml",
+                BACKUP.replace("~/backups", "~/closed/backups").replace("tls/ca.pem", "muster.yaml"));
         give(root.resolve("bin/copy"));
         chmod(write("muster.yaml", "node: n1\ndata: /data\n"), 0640);
         assertThat(String.join("\n", problems("check")))
                 .hasLineCount(5)
-                .contains("chmod o+x ~/closed", "replace ~/bin/copy", "another cluster", "chmod o+r ~/muster.yaml", "data in /data");
+                .contains(
+                        "chmod o+x ~/closed",
+                        "replace ~/bin/copy",
+                        "another cluster",
+                        "chmod o+r ~/muster.yaml",
+                        "data in /data");
     }
 
     @Test
@@ -223,27 +245,42 @@ final class ConversionTest {
         write("state/units/backup.state", "damaged");
         Files.createSymbolicLink(units.resolve("registry-node.state"), root.resolve("backup.token"));
         assertThat(problems("check")).hasSize(2).allMatch(line -> line.contains("damaged state"));
+
+        Files.setAttribute(root.resolve("state"), "unix:uid", 0);
+        write("state.takeover", "takeover-1");
+        assertThat(problems("check"))
+                .as("the next keeper completes its takeover")
+                .isEmpty();
     }
 
     @Test
     void entriesOfTheNodeAreThoseOfTheManual() throws IOException {
         String page = Files.readString(Path.of("../../docs/reference/files-and-ports.md"));
         String table = page.substring(page.indexOf("| In `data`")).split("\n\n", 2)[0];
-        assertThat(table.lines().skip(2).flatMap(row -> Pattern.compile("`([a-z-]+)/?`")
-                        .matcher(row.split("\\|", 3)[1])
-                        .results()
-                        .map(name -> name.group(1))))
+        assertThat(table.lines()
+                        .skip(2)
+                        .flatMap(row -> Pattern.compile("`([a-z-]+)/?`")
+                                .matcher(row.split("\\|", 3)[1])
+                                .results()
+                                .map(name -> name.group(1))))
                 .isNotEmpty()
                 .isSubsetOf(NodeData.ENTRIES);
     }
 
     private List<String> problems(String command) {
-        return convert(command).stream().filter(line -> line.startsWith("problem ")).toList();
+        return convert(command).stream()
+                .filter(line -> line.startsWith("problem "))
+                .toList();
     }
 
     private List<String> convert(String... words) {
         List<String> arguments = new ArrayList<>(List.of(words));
-        for (String option : List.of("--manifests=~/keeper", "--data=~/state", "--node-data=~/node", "--tls=~/tls", "--default-user=nobody")) {
+        for (String option : List.of(
+                "--manifests=~/keeper",
+                "--data=~/state",
+                "--node-data=~/node",
+                "--tls=~/tls",
+                "--default-user=nobody")) {
             arguments.add(option.replace("~", root.toString()));
         }
         return Conversion.run(arguments, "host").stream()

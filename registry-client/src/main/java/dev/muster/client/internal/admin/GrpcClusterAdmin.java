@@ -155,7 +155,8 @@ public final class GrpcClusterAdmin implements ClusterAdmin {
 
     @Override
     public OptionalInt renewLease(long lease) {
-        KeepAliveRequest request = KeepAliveRequest.newBuilder().addLeases(lease).build();
+        KeepAliveRequest request =
+                KeepAliveRequest.newBuilder().addLeases(lease).build();
         KeepAliveResponse renewed = blocking.await(calls.writes().idempotent(LeasesGrpc.getKeepAliveMethod(), request));
         if (renewed.getUnknownCount() > 0) {
             return OptionalInt.empty();
