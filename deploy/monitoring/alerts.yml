@@ -28,7 +28,9 @@ groups:
         annotations:
           manual: docs/operating/troubleshooting.md#runbook
           summary: "{{ $labels.job }} has no leader and accepts no writes."
-          description: Start the missing nodes. Without a majority, nodes answer local reads only.
+          description: >-
+            Start the missing nodes. Without a majority, nodes answer local reads only. If all nodes run, 'muster status' says
+            what they wait for.
 
       - alert: MusterNotAllMembersReady
         expr: sum by (job) (muster_ready) < max by (job) (muster_members)

@@ -6,6 +6,7 @@ import dev.muster.config.node.ConfiguredMember;
 import dev.muster.core.RegistryState;
 import dev.muster.server.check.CheckCensus;
 import dev.muster.server.config.ServerConfig;
+import dev.muster.server.founding.Bootstrap;
 import dev.muster.server.founding.Founding;
 import dev.muster.server.founding.RemovalDetector;
 import dev.muster.server.health.HealthMonitor;
@@ -109,7 +110,8 @@ public final class MusterServer implements AutoCloseable {
         if (!folder.quarantineReport().isEmpty()) {
             reports.add(folder.quarantineReport());
         }
-        this.founding = new Founding(folder, configuredPeers(), calls, LOG::info);
+        this.founding = new Founding(
+                folder, configuredPeers(), calls, new Bootstrap(config.bootstrap(), health::setWaiting), LOG::info);
         this.succession = new Succession(folder, calls);
         this.peerRequests = new PeerRequestHandler(folder, founding, succession);
         this.rpc = openClientPort();

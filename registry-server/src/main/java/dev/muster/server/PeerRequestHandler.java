@@ -48,7 +48,7 @@ final class PeerRequestHandler implements PeerDirectory {
                 .setClusterName(identity.clusterName())
                 .setNode(identity.node())
                 .setStorageId(identity.storageId())
-                .setClusterId(identity.clusterId())
+                .setClusterId(founding.announcedClusterId(identity))
                 .setLeads(current != null && current.leadership().leads())
                 .setSupportedFeatureLevel(Limits.FEATURE_LEVEL)
                 .setFeatureLevel(featureLevel(current))

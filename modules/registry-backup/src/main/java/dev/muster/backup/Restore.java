@@ -23,20 +23,32 @@ public final class Restore {
 
     /**
      * Verifies the backup, which is a file or the folder of a followed backup, and copies its state. After a failure
-     * the folder contains nothing that a node would start with.
+     * the folder contains nothing that a node would start with. The folder of a stopped node that waits for a backup
+     * counts as empty.
      *
      * @throws BackupException if the backup is incomplete or damaged, or the data folder is not empty
      */
     public static BackupSummary into(Path data, Path backup) throws IOException {
         Snapshot restored = Files.isDirectory(backup) ? BackupFolder.read(backup) : BackupFile.read(backup);
+        if (!WaitingFolder.isMarked(data)) {
+            return write(restored, data);
+        }
+        try (WaitingFolder waiting = WaitingFolder.lock(data)) {
+            waiting.empty();
+            return write(restored, data);
+        }
+    }
+
+    private static BackupSummary write(Snapshot restored, Path data) throws IOException {
         createEmptyFolder(data);
         return BackupFile.write(restored, data.resolve(FILE_NAME));
     }
 
     private static void createEmptyFolder(Path data) throws IOException {
         try (var entries = Files.isDirectory(data) ? Files.list(data) : java.util.stream.Stream.<Path>empty()) {
-            // The root of a new disk has this folder.
-            List<Path> found = entries.filter(entry -> !entry.endsWith("lost+found"))
+            // The root of a new disk has the first entry, and the folder of a node that has waited keeps the second.
+            List<Path> found = entries.filter(
+                            entry -> !entry.endsWith("lost+found") && !entry.endsWith(WaitingFolder.LOCK))
                     .limit(2)
                     .toList();
             // A restore may have been interrupted after it has written its file, which appears only when it is

@@ -7,10 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.muster.internal.v1.Command;
 import dev.muster.v1.CreateKeyspaceRequest;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,6 +83,51 @@ final class RestoreTest {
         Restore.into(data, backup);
 
         assertThat(Files.readAllBytes(data.resolve("restore"))).isEqualTo(encoded);
+    }
+
+    private void createFolderOfAWaitingNode() throws IOException {
+        Files.createDirectories(data.resolve("snapshots"));
+        Files.createDirectories(data.resolve("tmp"));
+        for (String name : List.of("lock", "identity", "operator-token", "waiting")) {
+            Files.createFile(data.resolve(name));
+        }
+    }
+
+    @Test
+    void folderOfAStoppedWaitingNodeIsEmpty() throws IOException {
+        createFolderOfAWaitingNode();
+
+        Restore.into(data, backup);
+
+        try (var files = Files.list(data)) {
+            assertThat(files).containsExactlyInAnyOrder(data.resolve("lock"), data.resolve("restore"));
+        }
+        assertThatThrownBy(() -> Restore.into(data, backup)).hasMessageContaining("an earlier restore into it");
+    }
+
+    @Test
+    void folderOfARunningWaitingNodeIsLeftAsItIs() throws IOException {
+        createFolderOfAWaitingNode();
+
+        try (FileChannel node = FileChannel.open(data.resolve("lock"), StandardOpenOption.WRITE)) {
+            assertThat(node.tryLock()).isNotNull();
+            assertThatThrownBy(() -> Restore.into(data, backup)).hasMessageContaining("used by a running node");
+        }
+
+        assertThat(data.resolve("waiting")).exists();
+        assertThat(data.resolve("identity")).exists();
+    }
+
+    @Test
+    void dataBesideTheMarkOfAWaitingNodeIsLeftAsItIs() throws IOException {
+        createFolderOfAWaitingNode();
+
+        for (String name : List.of("raft", "snapshots/snapshot.1_7")) {
+            Path stored = Files.createFile(data.resolve(name));
+            assertThatThrownBy(() -> Restore.into(data, backup)).hasMessageContaining("it contains " + name);
+            assertThat(data.resolve("identity")).exists();
+            Files.delete(stored);
+        }
     }
 
     @Test

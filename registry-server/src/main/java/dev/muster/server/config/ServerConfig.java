@@ -22,6 +22,7 @@ import java.util.Optional;
  * @param advertise the host at which other nodes reach this node
  * @param cluster the cluster name, equal on all nodes
  * @param peers the initial members of the cluster, this node included, ordered by name
+ * @param bootstrap whether this node may take part in founding an empty cluster
  * @param standby the client ports of the nodes of the standby site; empty if there is none
  * @param insecure whether the operator allows unencrypted connections from other machines
  * @param tls how connections are encrypted
@@ -45,6 +46,7 @@ public record ServerConfig(
         String advertise,
         String cluster,
         List<ConfiguredMember> peers,
+        boolean bootstrap,
         List<HostPort> standby,
         boolean insecure,
         Tls tls,

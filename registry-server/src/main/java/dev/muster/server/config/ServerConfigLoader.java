@@ -72,6 +72,7 @@ public final class ServerConfigLoader {
                 settings.get(SettingKeys.ADVERTISE),
                 settings.get(SettingKeys.CLUSTER),
                 settings.get(SettingKeys.PEERS),
+                settings.get(SettingKeys.BOOTSTRAP),
                 settings.optional(SettingKeys.STANDBY).orElse(List.of()),
                 settings.get(SettingKeys.INSECURE),
                 new TlsSettings(settings).read(node),

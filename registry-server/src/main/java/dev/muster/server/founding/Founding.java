@@ -43,6 +43,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Otherwise the cluster exists and this data folder is new to it. The node asks for admission under its new
  *       storage id. It never votes under its old storage id, because it may have lost votes and log entries of that id.
  *   <li>A new cluster can start from a backup. All founders must have the same one.
+ *   <li>With {@code bootstrap: off}, a node without a backup founds no cluster, and keeps its peers from doing so. It waits
+ *       until a peer is a member.
  * </ul>
  *
  * If a peer does not answer and no other peer is a member, the node waits: that peer may have the data of the cluster.
@@ -54,11 +56,13 @@ public final class Founding {
     private static final Duration IDENTIFY_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration REMINDER_INTERVAL = Duration.ofMinutes(10);
 
     private final DataFolder folder;
     private final Peer self;
     private final Map<String, Peer> configured;
     private final PeerDiscovery discovery;
+    private final Bootstrap bootstrap;
     private final Consumer<String> progress;
 
     /** The initial feature level of the new cluster: the highest level that all founders support. 0 if unknown. */
@@ -70,7 +74,13 @@ public final class Founding {
      * @param configured the members according to the configuration, this node included; their storage ids are ignored
      * @param progress receives messages for the operator
      */
-    public Founding(DataFolder folder, List<Peer> configured, PeerDiscovery discovery, Consumer<String> progress) {
+    public Founding(
+            DataFolder folder,
+            List<Peer> configured,
+            PeerDiscovery discovery,
+            Bootstrap bootstrap,
+            Consumer<String> progress) {
+        this.bootstrap = bootstrap;
         this.folder = folder;
         this.discovery = discovery;
         this.progress = progress;
@@ -95,9 +105,24 @@ public final class Founding {
         return featureLevel;
     }
 
+    /** The cluster id that this node with this identity tells its peers. Thread-safe. */
+    public String announcedClusterId(Identity identity) {
+        return refuses(identity) ? Bootstrap.REFUSAL : identity.clusterId();
+    }
+
+    private boolean refuses(Identity identity) {
+        return !bootstrap.isOn()
+                && identity.phase() == Identity.Phase.FORMATTED
+                && folder.backupFingerprint().isEmpty();
+    }
+
     /** Blocks until the cluster of this node is decided, and stores the decision durably. */
     public Identity decide() throws InterruptedException {
         ProgressMessages messages = new ProgressMessages();
+        boolean refuses = refuses(folder.identity());
+        if (refuses) {
+            folder.markWaiting();
+        }
         while (folder.identity().phase() == Identity.Phase.FORMATTED) {
             Map<String, IdentifyResponse> answers = identifyPeers();
             IdentifyResponse member = answers.values().stream()
@@ -108,18 +133,39 @@ public final class Founding {
                 joinClusterOf(member);
                 continue;
             }
-            checkBackups(answers);
-            if (answers.size() == configured.size() - 1 && allEmpty(answers)) {
+            if (!refuses) {
+                // A node that refuses keeps running while the operator restores the backup node by node.
+                checkBackups(answers);
+            }
+            if (!refuses && answers.size() == configured.size() - 1 && allEmpty(answers)) {
                 foundCluster(answers);
             } else {
-                messages.waitingForPeers(answers);
+                explainWait(refuses, answers, messages);
                 TimeUnit.MILLISECONDS.sleep(RETRY_INTERVAL.toMillis());
             }
         }
+        bootstrap.onWait().accept("");
         return folder.identity();
     }
 
-    /** Whether no peer belongs to a cluster. A peer that names a cluster but no members is joining that cluster. */
+    private void explainWait(boolean refuses, Map<String, IdentifyResponse> answers, ProgressMessages messages) {
+        List<String> silent = configured.values().stream()
+                .filter(peer -> !peer.node().equals(self.node()) && !answers.containsKey(peer.node()))
+                .map(peer -> peer.node() + " (" + peer.clientAddress() + ")")
+                .toList();
+        String reason = Bootstrap.explain(
+                self.node(), refuses, !folder.backupFingerprint().isEmpty(), answers, silent);
+        bootstrap.onWait().accept(reason);
+        if (!reason.isEmpty()) {
+            messages.waitingForOperator(reason);
+        } else if (silent.isEmpty()) {
+            messages.waiting("for a member of the cluster: every peer is still joining it");
+        } else {
+            messages.waiting("for " + String.join(", ", silent));
+        }
+    }
+
+    /** Whether no peer belongs to a cluster. A peer that names a cluster but no members is joining it, or refuses. */
     private static boolean allEmpty(Map<String, IdentifyResponse> answers) {
         return answers.values().stream()
                 .allMatch(answer -> answer.getClusterId().isEmpty());
@@ -332,16 +378,16 @@ public final class Founding {
                 - PROGRESS_INTERVAL.toNanos()
                 + Duration.ofSeconds(1).toNanos();
 
-        void waitingForPeers(Map<String, IdentifyResponse> answers) {
-            if (answers.size() == configured.size() - 1) {
-                waiting("for a member of the cluster: every peer is still joining it");
-                return;
+        private String lastReason = "";
+
+        /** This wait can last for days, so an unchanged reason is repeated rarely. */
+        void waitingForOperator(String reason) {
+            Duration interval = reason.equals(lastReason) ? REMINDER_INTERVAL : PROGRESS_INTERVAL;
+            if (System.nanoTime() - lastNanos >= interval.toNanos()) {
+                lastNanos = System.nanoTime();
+                lastReason = reason;
+                progress.accept("waiting: " + reason);
             }
-            waiting("for "
-                    + configured.values().stream()
-                            .filter(peer -> !peer.node().equals(self.node()) && !answers.containsKey(peer.node()))
-                            .map(peer -> peer.node() + " (" + peer.clientAddress() + ")")
-                            .collect(Collectors.joining(", ")));
         }
 
         void waiting(String reason) {

@@ -13,6 +13,7 @@ public final class NodeHealth {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final AtomicBoolean hasServed = new AtomicBoolean();
     private volatile boolean member = true;
+    private volatile String waiting = "";
     private volatile String degraded = "";
     private volatile String stalled = "";
     private volatile int diskMillis;
@@ -28,6 +29,15 @@ public final class NodeHealth {
     public void setMember(boolean isMember) {
         member = isMember;
         listeners.forEach(Runnable::run);
+    }
+
+    /** Why the node has no replica until an operator acts, and what to do; empty if it is only starting, or has one. */
+    public Optional<String> waitingBecause() {
+        return Optional.of(waiting).filter(reason -> !reason.isEmpty());
+    }
+
+    public void setWaiting(String reason) {
+        waiting = reason;
     }
 
     /** Why the node is not ready; empty if it is a member that serves. */

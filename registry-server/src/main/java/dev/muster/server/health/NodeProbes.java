@@ -39,9 +39,13 @@ public final class NodeProbes implements Probes {
     public List<Check> ready() {
         String degraded = health.degradedBecause();
         return List.of(
-                replica.get().map(this::cluster).orElseGet(() -> new Check("cluster", false, "the node is starting")),
+                replica.get().map(this::cluster).orElseGet(this::withoutReplica),
                 new Check(
                         "health", degraded.isEmpty(), degraded.isEmpty() ? "the disk and the network work" : degraded));
+    }
+
+    private Check withoutReplica() {
+        return new Check("cluster", false, health.waitingBecause().orElse("the node is starting"));
     }
 
     private Check cluster(Replica started) {

@@ -19,7 +19,9 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +32,13 @@ final class MethodRegistry extends HandlerRegistry {
     private static final String OWN_PREFIX = "muster.";
 
     private final Map<String, ServerServiceDefinition> services = new ConcurrentHashMap<>();
+    private final Supplier<Optional<String>> waitingBecause;
     private volatile boolean complete;
+
+    /** {@code waitingBecause} returns what an operator has to do before the node can have a replica, if anything. */
+    MethodRegistry(Supplier<Optional<String>> waitingBecause) {
+        this.waitingBecause = waitingBecause;
+    }
 
     /** Adds a service. It replaces a service with the same name. */
     void add(BindableService service, ServerInterceptor... outermostFirst) {
@@ -58,7 +66,7 @@ final class MethodRegistry extends HandlerRegistry {
         return !complete && name.startsWith(OWN_PREFIX) ? unavailable(name) : null;
     }
 
-    private static ServerMethodDefinition<ByteString, ByteString> unavailable(String name) {
+    private ServerMethodDefinition<ByteString, ByteString> unavailable(String name) {
         MethodDescriptor<ByteString, ByteString> method = MethodDescriptor.newBuilder(
                         new EncodedMarshaller(), new EncodedMarshaller())
                 .setType(MethodType.UNKNOWN)
@@ -67,10 +75,12 @@ final class MethodRegistry extends HandlerRegistry {
         return ServerMethodDefinition.create(method, (call, headers) -> reject(call));
     }
 
-    private static ServerCall.Listener<ByteString> reject(ServerCall<ByteString, ByteString> call) {
+    private ServerCall.Listener<ByteString> reject(ServerCall<ByteString, ByteString> call) {
         StatusRuntimeException starting = Statuses.of(ReplicaException.of(
                 Reason.REASON_UNAVAILABLE,
-                "this node is starting and is not a member of the cluster yet; use another one"));
+                waitingBecause
+                        .get()
+                        .orElse("this node is starting and is not a member of the cluster yet; use another one")));
         Metadata trailers = Statuses.trailers(starting);
         call.close(starting.getStatus(), trailers);
         return new ServerCall.Listener<>() {};

@@ -75,7 +75,7 @@ public final class RpcServices {
     private final LocalReads localReads;
     private final MajorityContact contact;
     private final PartitionStreamCloser streamCloser;
-    private final MethodRegistry methods = new MethodRegistry();
+    private final MethodRegistry methods;
 
     /** The services that have to end their calls when the node stops. */
     private final List<AutoCloseable> services = new ArrayList<>();
@@ -89,6 +89,7 @@ public final class RpcServices {
             RpcConfig config, LocalNode node, NodeMetrics metrics, Platform platform, NodeConnector connector) {
         this.tls = config.tls();
         this.node = node;
+        this.methods = new MethodRegistry(node.health()::waitingBecause);
         this.metrics = metrics;
         this.platform = platform;
         this.connector = connector;

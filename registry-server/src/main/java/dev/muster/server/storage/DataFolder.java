@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
@@ -32,6 +33,7 @@ import java.util.zip.CRC32C;
  * snapshots.tmpTIME/  the previous snapshots during an installation; remains if the node was killed at that moment
  * events/       the event log; other nodes have copies of it
  * restore       a backup from which the node founds a new cluster; deleted when it has become a snapshot
+ * waiting       exists only while the folder has never had data of a cluster, see {@link #markWaiting}
  * replaced      exists if a standby site has replaced the cluster, and says how that is known
  * probe         the last write of {@link DiskProbe}
  * operator-token  the token for the operator of this host, see {@link OperatorToken}
@@ -46,6 +48,7 @@ import java.util.zip.CRC32C;
 public final class DataFolder implements AutoCloseable {
     private static final String BACKUP = "restore";
     private static final String REPLACED = "replaced";
+    private static final String WAITING = "waiting";
     private static final int BUFFER_BYTES = 1 << 16;
 
     private final Path root;
@@ -92,6 +95,11 @@ public final class DataFolder implements AutoCloseable {
                 DurableFile.delete(root.resolve("clean"));
                 emptyFolder(root.resolve("tmp"));
                 Files.createDirectories(root.resolve("snapshots"));
+                if (!isUnused(root, identity)) {
+                    // An operator has copied data into the folder, or a release that does not know the mark has used
+                    // it.
+                    DurableFile.delete(root.resolve(WAITING));
+                }
                 return new DataFolder(
                         root, lock, identity, clean, backupFingerprint(root.resolve(BACKUP)), quarantineReport);
             } catch (IOException | RuntimeException e) {
@@ -218,6 +226,17 @@ public final class DataFolder implements AutoCloseable {
         }
     }
 
+    /** Whether the folder has never had data of a cluster. */
+    private static boolean isUnused(Path root, Identity identity) throws IOException {
+        try (var snapshots = Files.list(root.resolve("snapshots"))) {
+            return identity.phase() == Identity.Phase.FORMATTED
+                    && snapshots.findAny().isEmpty()
+                    && replacedSnapshotFolders(root).isEmpty()
+                    && Stream.of("raft", "events", BACKUP, "quarantine", "quarantined")
+                            .allMatch(name -> Files.notExists(root.resolve(name)));
+        }
+    }
+
     private static void restrictToOwner(Path folder) throws IOException {
         if (folder.getFileSystem().supportedFileAttributeViews().contains("posix")) {
             Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
@@ -256,6 +275,21 @@ public final class DataFolder implements AutoCloseable {
         return "this node never serves again with the data in " + root + "; 'muster recover FILE --data " + root
                 + "' makes a backup of what this site wrote last; to use this host again, empty the folder and name the"
                 + " members of the other cluster in `peers`";
+    }
+
+    /**
+     * Creates the file {@code waiting} if the folder has never had data of a cluster. The file tells scripts and {@code muster
+     * backup restore} that emptying the folder loses nothing. {@link #updateIdentity} removes it.
+     */
+    public void markWaiting() {
+        Path file = root.resolve(WAITING);
+        try {
+            if (isUnused(root, identity)) {
+                DurableFile.replace(file, new byte[0]);
+            }
+        } catch (IOException e) {
+            throw new StorageException(Kind.IO, "cannot write " + file + ": " + e, e);
+        }
     }
 
     /** Stores durably that a standby site has replaced the cluster, and how that is known. Thread-safe. */
@@ -308,6 +342,12 @@ public final class DataFolder implements AutoCloseable {
      * time.
      */
     public void updateIdentity(String clusterId, Identity.Phase phase, List<String> founders) {
+        try {
+            // First, so that the mark is never beside data of a cluster.
+            DurableFile.delete(root.resolve(WAITING));
+        } catch (IOException e) {
+            throw new StorageException(Kind.IO, "cannot delete " + root.resolve(WAITING) + ": " + e, e);
+        }
         identity =
                 new Identity(identity.node(), identity.storageId(), identity.clusterName(), clusterId, phase, founders);
         try {

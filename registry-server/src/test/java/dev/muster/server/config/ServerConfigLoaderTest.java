@@ -75,6 +75,7 @@ final class ServerConfigLoaderTest {
                         "127.0.0.1",
                         "muster",
                         List.of(N1),
+                        true,
                         List.of(),
                         false,
                         ServerConfig.Tls.OFF,
@@ -115,6 +116,7 @@ final class ServerConfigLoaderTest {
         values.put("listen", "0.0.0.0:7450");
         values.put("advertise", "10.0.0.2");
         values.put("cluster", "blue");
+        values.put("bootstrap", "off");
         values.put("standby", "10.1.0.1:7440, 10.1.0.2:7440");
         values.put("insecure", "true");
         values.put("tls.mode", "allow");
@@ -171,6 +173,7 @@ final class ServerConfigLoaderTest {
                 List.of(
                         new ConfiguredMember("n1", new HostPort("10.0.0.1", 7440)),
                         new ConfiguredMember("n2", new HostPort("10.0.0.2", 7450))),
+                false,
                 List.of(new HostPort("10.1.0.1", 7440), new HostPort("10.1.0.2", 7440)),
                 true,
                 new ServerConfig.Tls(
@@ -243,6 +246,7 @@ final class ServerConfigLoaderTest {
                 node: n2
                 data: /other
                 cluster: blue
+                bootstrap: off
                 preset: wan
                 listen: 0.0.0.0:7450
                 insecure: true

@@ -55,7 +55,7 @@ final class FoundingTest {
     }
 
     private Founding founding() {
-        return new Founding(folder, PEERS, others, messages::add);
+        return new Founding(folder, PEERS, others, Bootstrap.ON, messages::add);
     }
 
     @Test
@@ -70,7 +70,7 @@ final class FoundingTest {
             seenByTwo.answers("h3:1", empty("n3", "s3"));
 
             Identity decidedByOne = founding().decide();
-            Identity decidedByTwo = new Founding(second, PEERS, seenByTwo, messages::add).decide();
+            Identity decidedByTwo = new Founding(second, PEERS, seenByTwo, Bootstrap.ON, messages::add).decide();
 
             assertThat(decidedByOne.phase()).isEqualTo(Identity.Phase.MEMBER);
             assertThat(decidedByTwo.clusterId())
@@ -101,7 +101,7 @@ final class FoundingTest {
             Scripted peers = new Scripted();
             peers.silent("h2:1", 1000);
             peers.answers("h3:1", given(theirs, "n3"));
-            assertThatThrownBy(() -> new Founding(folder, PEERS, peers, messages::add).decide())
+            assertThatThrownBy(() -> new Founding(folder, PEERS, peers, Bootstrap.ON, messages::add).decide())
                     .isInstanceOf(StorageException.class)
                     .hasMessageContaining(
                             "has a restored backup, and node n3 has " + (theirs.isEmpty() ? "none" : "another one"))
@@ -119,6 +119,52 @@ final class FoundingTest {
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("has a backup for a new cluster, but its peer n2 is a member");
         assertThat(folder.identity().phase()).isEqualTo(Identity.Phase.FORMATTED);
+    }
+
+    @Test
+    void bootstrapOffStillFoundsAClusterFromABackupAfterEachPeerHasIt() throws Exception {
+        folder.markWaiting();
+        reopenWithBackup();
+        assertThat(root.resolve("n1/waiting")).doesNotExist();
+        others.answers("h2:1", given(folder.backupFingerprint(), "n2"));
+        others.answers("h3:1", member("n3", "s3", Bootstrap.REFUSAL), 1);
+        others.answers("h3:1", given(folder.backupFingerprint(), "n3"));
+        List<String> reasons = new ArrayList<>();
+        Founding founding = new Founding(folder, PEERS, others, new Bootstrap(false, reasons::add), messages::add);
+
+        assertThat(founding.announcedClusterId(folder.identity())).isEmpty();
+        assertThat(founding.decide().phase()).isEqualTo(Identity.Phase.MEMBER);
+        assertThat(reasons.get(0)).contains("no data on n3; stop each such node, restore the backup of n1 there");
+        assertThat(reasons).last().isEqualTo("");
+    }
+
+    @Test
+    void bootstrapOffWaitsBesideEmptyAndRestoredPeersAndJoinsAMember() throws InterruptedException {
+        others.answers("h2:1", empty("n2", "s2"), 1);
+        others.answers("h2:1", given("backup", "n2"), 1);
+        others.answers("h2:1", member("n2", "s2", "cluster", "n1", "old", "n2", "s2", "n3", "s3"));
+        others.answers("h3:1", empty("n3", "s3"));
+        List<String> reasons = new ArrayList<>();
+        Bootstrap off =
+                new Bootstrap(false, reason -> reasons.add(Files.exists(root.resolve("n1/waiting")) + " " + reason));
+
+        assertThat(new Founding(folder, PEERS, others, off, messages::add)
+                        .decide()
+                        .phase())
+                .isEqualTo(Identity.Phase.JOINING);
+        assertThat(reasons).hasSize(3).endsWith("false ");
+        assertThat(reasons.get(0)).startsWith("true ").contains("no node has the data", "may repeat numbers");
+        assertThat(reasons.get(1)).startsWith("true ").contains("restore the backup of n2 here");
+    }
+
+    @Test
+    void folderWithQuarantinedDataIsNotMarkedAsWaiting() {
+        folder.updateIdentity("cluster", Identity.Phase.MEMBER, List.of());
+        folder.quarantine("damaged");
+        folder.close();
+        open();
+        folder.markWaiting();
+        assertThat(root.resolve("n1/waiting")).doesNotExist();
     }
 
     private void reopenWithBackup() throws IOException {

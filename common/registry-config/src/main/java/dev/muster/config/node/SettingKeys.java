@@ -30,6 +30,11 @@ public final class SettingKeys {
             SettingParsers::host);
     public static final SettingKey<String> CLUSTER = SettingKey.withDefault(
             "cluster", "the name of the cluster, equal on all nodes", "muster", SettingParsers::name);
+    public static final SettingKey<Boolean> BOOTSTRAP = SettingKey.withDefault(
+            "bootstrap",
+            "whether nodes without data may found an empty cluster, on or off",
+            "on",
+            SettingParsers::onOrOff);
     public static final SettingKey<List<HostPort>> STANDBY = SettingKey.of(
             "standby",
             "the client ports of the nodes of the standby site; the node ends if that site has taken over",
@@ -208,6 +213,7 @@ public final class SettingKeys {
             LISTEN,
             ADVERTISE,
             CLUSTER,
+            BOOTSTRAP,
             STANDBY,
             INSECURE,
             TLS_MODE,

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.founding;
+
+import dev.muster.internal.v1.IdentifyResponse;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * The setting {@code bootstrap} of a node, and the explanation of a wait that this setting causes. Immutable.
+ *
+ * @param isOn whether the node may take part in founding an empty cluster
+ * @param onWait receives why the node waits and what to do; an empty text if the setting is not the cause any more
+ */
+public record Bootstrap(boolean isOn, Consumer<String> onWait) {
+    /** The default: nodes without data found a cluster. */
+    public static final Bootstrap ON = new Bootstrap(true, reason -> {});
+
+    /**
+     * The cluster id with which a node refuses to found a cluster. A new field would not stop older releases, but all of them
+     * wait for a peer that names a cluster without members.
+     */
+    static final String REFUSAL = "waiting";
+
+    private static final String REMEDY =
+            "stop all nodes and restore a backup on each ('muster backup restore'), or start"
+                    + " all nodes once with `bootstrap: on` for an empty cluster, which may repeat numbers";
+
+    /**
+     * Explains why nodes of which none is a member found no cluster. Empty if no node refuses to.
+     *
+     * @param refuses whether this node refuses
+     * @param answers the answers of the other nodes, by name
+     * @param silent the other nodes that have not answered
+     */
+    static String explain(
+            String node,
+            boolean refuses,
+            boolean hasBackup,
+            Map<String, IdentifyResponse> answers,
+            List<String> silent) {
+        List<String> refusing = answers.keySet().stream()
+                .filter(peer -> answers.get(peer).getClusterId().equals(REFUSAL))
+                .toList();
+        if (!refuses && refusing.isEmpty()) {
+            return "";
+        }
+        String cause = "node " + node + " founds no cluster, because `bootstrap` is off and there is no data on "
+                + (refuses ? "this node" : String.join(", ", refusing)) + "; ";
+        if (hasBackup) {
+            return cause + "stop each such node, restore the backup of " + node + " there, and start it";
+        }
+        List<String> restored = answers.keySet().stream()
+                .filter(peer -> !answers.get(peer).getBackup().isEmpty())
+                .toList();
+        if (!restored.isEmpty()) {
+            return cause + "stop this node, restore the backup of " + String.join(", ", restored)
+                    + " here, and start it";
+        }
+        // A node that does not answer may have newer data than any backup.
+        return silent.isEmpty()
+                ? cause + "no node has the data of the cluster: " + REMEDY
+                : cause + "start or reconnect " + String.join(", ", silent)
+                        + ", which may have the data of the cluster; only if all data is lost, " + REMEDY;
+    }
+}
