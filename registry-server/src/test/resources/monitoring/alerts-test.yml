@@ -246,6 +246,26 @@ tests:
               description: >-
                 'hosts.sh renew' or 'muster tls renew' issues new certificates. Nodes use replaced files without a restart.
 
+  - name: a certificate of a client that two nodes see, until it is renewed
+    interval: 1m
+    input_series:
+      - {series: 'muster_build_info{job="m", instance="a"}', values: '1x60'}
+      - {series: 'muster_client_credential_expiry_timestamp_seconds{job="m", instance="a", kind="certificate"}', values: '864000x30 0x30'}
+      - {series: 'muster_client_credential_expiry_timestamp_seconds{job="m", instance="b", kind="certificate"}', values: '950400x30 0x30'}
+      - {series: 'muster_client_credential_expiry_timestamp_seconds{job="m", instance="c", kind="certificate"}', values: '0x60'}
+      - {series: 'muster_client_credential_expiry_timestamp_seconds{job="m", instance="a", kind="token"}', values: '0x60'}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 35m, exp_samples: []}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: MusterClientCredentialExpires
+        exp_alerts:
+          - exp_labels: {severity: warning, job: m, kind: certificate}
+            exp_annotations:
+              manual: docs/operating/monitoring.md#credentials-of-clients
+              summary: The certificate of a client of m is valid until 1970-01-11 00:00:00 +0000 UTC.
+              description: "'muster doctor', with the credentials of an operator, names each such client, its address and the remedy."
+
   - name: a service without instances
     interval: 1m
     input_series:

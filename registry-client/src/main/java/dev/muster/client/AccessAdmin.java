@@ -28,6 +28,14 @@ public interface AccessAdmin {
      */
     List<ExpectedDenial> expectedDenials();
 
+    /**
+     * Returns the certificates and tokens of clients that expire within 30 days. Without {@link Permission#OPERATE} it returns only
+     * their number. Needs nodes of release 0.7.0, but no feature level.
+     */
+    default ExpiringCredentials expiring() {
+        throw new UnsupportedOperationException("this implementation of AccessAdmin cannot list expiring credentials");
+    }
+
     /** Creates a role or replaces its rules. */
     void setRole(AccessRole role);
 

@@ -97,6 +97,7 @@ public final class RegistryServices implements AutoCloseable {
                         EntryTail.start(replica),
                         new MemberChanges(replica, platform::nanos),
                         new FeatureLevelUpgrade(replica, calls::status),
+                        calls::listExpiring,
                         options.reports()),
                 leader,
                 leaderLink,

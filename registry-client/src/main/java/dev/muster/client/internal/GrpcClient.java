@@ -110,6 +110,7 @@ public final class GrpcClient implements MusterClient {
     /** How long {@link #close} waits for the registry while there is no connection. */
     static final Duration DISCONNECTED_CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
+    private static final Duration CERTIFICATE_CHECK_INTERVAL = Duration.ofMinutes(1);
     private static final Duration TERMINATION_POLL_INTERVAL = Duration.ofMillis(20);
     private static final int MAX_TERMINATION_POLLS = 100;
 
@@ -198,10 +199,9 @@ public final class GrpcClient implements MusterClient {
         Optional<NewestSslContext> certificates = options.tls().map(NewestSslContext::load);
         Optional<SslContext> tls = certificates.map(Function.identity());
         NettyEventLoop loop = new NettyEventLoop();
-        certificates.ifPresent(used -> checkHourly(loop, used));
         RandomGenerator random = new SplittableRandom();
         AtomicInteger addressOffset = new AtomicInteger(random.nextInt());
-        return new GrpcClient(
+        GrpcClient client = new GrpcClient(
                 options,
                 loop,
                 random,
@@ -214,13 +214,17 @@ public final class GrpcClient implements MusterClient {
                         options.token().stream()
                                 .<ClientInterceptor>map(TokenInterceptor::new)
                                 .toList()));
+        certificates.ifPresent(client::checkRepeatedly);
+        return client;
     }
 
-    /** A client with long connections would not notice otherwise that its certificate expires. */
-    private static void checkHourly(EventLoop loop, NewestSslContext certificates) {
-        loop.schedule(Duration.ofHours(1), () -> {
-            certificates.check();
-            checkHourly(loop, certificates);
+    /** A client with long connections would not notice otherwise that its certificate expires or was renewed. */
+    private void checkRepeatedly(NewestSslContext certificates) {
+        loop.schedule(CERTIFICATE_CHECK_INTERVAL, () -> {
+            if (certificates.check()) {
+                nodePool.router().certificateReplaced();
+            }
+            checkRepeatedly(certificates);
         });
     }
 

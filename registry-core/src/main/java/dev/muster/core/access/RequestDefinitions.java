@@ -44,6 +44,7 @@ import dev.muster.v1.KeepAliveRequest;
 import dev.muster.v1.LedgerRequest;
 import dev.muster.v1.ListAccessRequest;
 import dev.muster.v1.ListEventsRequest;
+import dev.muster.v1.ListExpiringRequest;
 import dev.muster.v1.ListFleetServicesRequest;
 import dev.muster.v1.ListHostsRequest;
 import dev.muster.v1.ListInstancesRequest;
@@ -212,6 +213,7 @@ public final class RequestDefinitions {
             onAnyNode(TailEventsRequest.getDefaultInstance(), Permission.PERMISSION_CONNECT),
             onAnyNode(SaveBackupRequest.getDefaultInstance(), Permission.PERMISSION_BACKUP),
             onAnyNode(FollowBackupRequest.getDefaultInstance(), Permission.PERMISSION_BACKUP),
+            onAnyNode(ListExpiringRequest.getDefaultInstance(), Permission.PERMISSION_PUBLIC),
             onAnyNode(StatusRequest.getDefaultInstance(), Permission.PERMISSION_PUBLIC),
             onAnyNode(MembersRequest.getDefaultInstance(), Permission.PERMISSION_PUBLIC),
             onAnyNode(StateHashRequest.getDefaultInstance(), Permission.PERMISSION_PUBLIC),

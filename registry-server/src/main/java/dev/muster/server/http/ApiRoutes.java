@@ -284,6 +284,11 @@ final class ApiRoutes {
                 "Sets or removes the quota of a namespace.",
                 ClusterGrpc.getSetNamespaceQuotaMethod());
         add(HttpMethod.GET, ACCESS, "Lists principals and roles.", AccessGrpc.getListMethod());
+        add(
+                HttpMethod.GET,
+                ACCESS + "/expiring",
+                "Lists the certificates and tokens of clients that expire within 30 days.",
+                AccessGrpc.getListExpiringMethod());
         add(HttpMethod.POST, ACCESS, "Changes a principal, a role or a credential.", AccessGrpc.getChangeMethod());
     }
 

@@ -10,6 +10,7 @@ import dev.muster.server.fleet.Census;
 import dev.muster.server.fleet.Fleet;
 import dev.muster.server.fleet.VisibleFleet;
 import dev.muster.server.replica.ReplicaException;
+import dev.muster.v1.ExpiringCredential;
 import dev.muster.v1.Reason;
 import dev.muster.v1.StatusResponse;
 import io.prometheus.metrics.core.metrics.Gauge;
@@ -47,6 +48,7 @@ public final class NodeMetrics {
     private final Gauge backup;
     private final MetricsPage page;
     private volatile Supplier<Map<String, Instant>> certificates = Map::of;
+    private volatile Supplier<List<ExpiringCredential>> credentials = List::of;
     private volatile IntSupplier keepers = () -> 0;
     private volatile Supplier<RegistryState> state = RegistryState::empty;
     private volatile LongSupplier clock = () -> 0;
@@ -114,6 +116,7 @@ public final class NodeMetrics {
                 series -> series.call(fullestNamespace(state.get())));
         addChecks(factory);
         addAbsences(factory);
+        CredentialGauges.add(factory, () -> credentials.get());
         SiteGauges.add(factory, () -> state.get());
         new KeyspaceGauges(() -> state.get(), () -> clock.getAsLong()).addTo(factory);
         registry.register(status);
@@ -219,6 +222,11 @@ public final class NodeMetrics {
     /** Shows these times from now on; {@code expiry} returns them for the uses {@code node} and {@code authority}. */
     public void followCertificates(Supplier<Map<String, Instant>> expiry) {
         certificates = expiry;
+    }
+
+    /** Shows these credentials of clients from now on. */
+    public void followCredentials(Supplier<List<ExpiringCredential>> expiring) {
+        credentials = expiring;
     }
 
     /** The disk of the data folder was measured. */

@@ -22,11 +22,17 @@ import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.Statuses;
 import dev.muster.server.task.Platform;
 import dev.muster.server.tls.NodeTls;
+import dev.muster.v1.AccessGrpc;
 import dev.muster.v1.ClusterGrpc;
+import dev.muster.v1.ListExpiringRequest;
+import dev.muster.v1.ListExpiringResponse;
+import dev.muster.v1.Reason;
 import dev.muster.v1.StatusRequest;
 import dev.muster.v1.StatusResponse;
 import io.grpc.Channel;
+import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -157,6 +163,20 @@ public final class PeerCalls implements PeerDiscovery, EventPeers, AutoCloseable
         ClusterGrpc.newStub(channel)
                 .withDeadline(connector.deadlineAfter(STATUS_TIMEOUT))
                 .status(StatusRequest.getDefaultInstance(), answer);
+    }
+
+    /** Asks the node at host:port for the expiring credentials of its own clients. {@code headers} name the caller. */
+    public CompletableFuture<ListExpiringResponse> listExpiring(String address, Metadata headers) {
+        return call(
+                address,
+                (channel, answer) -> AccessGrpc.newStub(channel)
+                        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+                        .withDeadline(connector.deadlineAfter(IDENTIFY_TIMEOUT))
+                        .listExpiring(
+                                ListExpiringRequest.newBuilder().setLocal(true).build(), answer),
+                failure -> Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
+                        ? ReplicaException.of(Reason.REASON_UNSUPPORTED, "it runs an earlier release")
+                        : new ReplicaException(Statuses.error(failure)));
     }
 
     /** Requests the newest state hashes of the node at host:port. */

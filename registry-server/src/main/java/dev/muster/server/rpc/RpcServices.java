@@ -5,6 +5,7 @@ import dev.muster.bridge.xds.DiscoveryService;
 import dev.muster.config.system.SystemNames;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.memory.MemoryBudget;
+import dev.muster.server.credential.ExpiryWatch;
 import dev.muster.server.metrics.NodeMetrics;
 import dev.muster.server.peer.LeaderLink;
 import dev.muster.server.peer.LeaderLocator;
@@ -27,6 +28,7 @@ import dev.muster.server.rpc.service.Backend;
 import dev.muster.server.rpc.service.BackupsService;
 import dev.muster.server.rpc.service.ClusterService;
 import dev.muster.server.rpc.service.EventsService;
+import dev.muster.server.rpc.service.ExpiryCalls;
 import dev.muster.server.rpc.service.HealthReporter;
 import dev.muster.server.rpc.service.KeyspaceService;
 import dev.muster.server.rpc.service.LeaseService;
@@ -67,6 +69,7 @@ public final class RpcServices {
     private final MemoryBudget budget;
     private final Unary unary;
     private final HealthReporter healthReporter;
+    private final ExpiryWatch expiring;
     private final Authenticator authenticator;
     private final CertificateRule certificates;
     private final ServerInterceptor callers;
@@ -96,7 +99,9 @@ public final class RpcServices {
         this.budget = new MemoryBudget(config.heapBytes(), platform::nanos);
         this.unary = new Unary(platform.executor(), platform::withTimeout);
         this.healthReporter = new HealthReporter(node.health(), platform.executor());
-        this.authenticator = new Authenticator(platform::epochMillis);
+        this.expiring = new ExpiryWatch(platform::epochMillis);
+        tls.reportCertificatesTo(expiring);
+        this.authenticator = new Authenticator(platform::epochMillis, expiring);
         this.certificates = new CertificateRule(tls, authenticator);
         this.callers = Caller.interceptor(node.info().node(), authenticator, tls);
         this.rates = new RequestRates(config.requestsPerSecond(), platform::nanos, metrics.calls()::onLimited);
@@ -178,7 +183,13 @@ public final class RpcServices {
                 new KeyspaceService(reads, writes, unary, platform::epochMillis),
                 cluster,
                 watches,
-                new AccessService(backend.replica(), backend.freshness(), writes, dryRun, unary),
+                new AccessService(
+                        backend.replica(),
+                        backend.freshness(),
+                        writes,
+                        dryRun,
+                        new ExpiryCalls(backend.replica(), expiring, backend.expiringAt()),
+                        unary),
                 new EventsService(backend.events(), reads, streamCloser, unary),
                 backups)) {
             methods.add(service, callers, forwarder, limiter, access);
@@ -192,6 +203,10 @@ public final class RpcServices {
             streamCloser.check();
             healthReporter.report(backend.replica());
         });
+        explaining.every(
+                ExpiryWatch.INTERVAL,
+                () -> expiring.sweep(backend.replica().state().access()));
+        metrics.followCredentials(() -> expiring.list(backend.replica().state().access()));
         metrics.followStatus(cluster::status);
         metrics.followKeepers(() -> {
             ServiceEntry keepers =

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.tls;
 
+import dev.muster.server.credential.ExpiryWatch;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -8,6 +9,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.ScheduledFuture;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -26,8 +28,8 @@ public final class CertificateGuard extends ChannelInboundHandlerAdapter {
     /** The first time suffices for a unary call. The second is for a client that returns with the same certificate. */
     private static final List<Duration> DRAIN_TIMES = List.of(Duration.ofSeconds(10), Duration.ofSeconds(2));
 
-    /** Timers ignore steps of the wall clock. */
-    private static final long MAX_TIMER_MILLIS = 60_000;
+    /** Timers ignore steps of the wall clock. Each timer also reports the certificate as in use. */
+    private static final long MAX_TIMER_MILLIS = ExpiryWatch.INTERVAL.toMillis();
 
     private final TlsPort port;
     private final Runnable drain;
@@ -97,12 +99,19 @@ public final class CertificateGuard extends ChannelInboundHandlerAdapter {
     private void checkRepeatedly(ChannelHandlerContext context) {
         check(context);
         if (!isClosed) {
+            port.clients().accept(certificate, clientAddress());
             long delay = (isDraining ? certificate.expiryMillis() : drainMillis)
                     + 1
                     - port.clock().millis();
             timer = context.executor()
                     .schedule(() -> checkRepeatedly(context), Math.min(delay, MAX_TIMER_MILLIS), TimeUnit.MILLISECONDS);
         }
+    }
+
+    private String clientAddress() {
+        return client instanceof InetSocketAddress inet && inet.getAddress() != null
+                ? inet.getAddress().getHostAddress()
+                : "unknown";
     }
 
     private void check(ChannelHandlerContext context) {

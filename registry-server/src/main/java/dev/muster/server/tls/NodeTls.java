@@ -5,6 +5,7 @@ import dev.muster.address.HostResolver;
 import dev.muster.config.node.TlsEngine;
 import dev.muster.config.node.TlsMode;
 import dev.muster.server.config.ServerConfig;
+import dev.muster.server.credential.ExpiryWatch;
 import dev.muster.server.raft.transport.PeerSecurity;
 import dev.muster.tls.CertificateExpiry;
 import dev.muster.tls.ReloadingTls;
@@ -32,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Protects the ports of a node, and its connections to other nodes, as the setting {@code tls.mode} says. All of them use
@@ -53,6 +55,7 @@ public final class NodeTls {
     private final Optional<TlsPort> http;
     private final InstantSource clock;
     private volatile Consumer<String> events = event -> {};
+    private volatile @Nullable ExpiryWatch expiring;
 
     /** {@code credentials} returns the newest ones; empty in mode {@link TlsMode#OFF}. */
     NodeTls(TlsMode mode, TlsEngine engine, Optional<Supplier<TlsCredentials>> credentials) {
@@ -76,8 +79,24 @@ public final class NodeTls {
         }
     }
 
+    /** Tells the watch from now on which certificates clients use. */
+    public void reportCertificatesTo(ExpiryWatch watch) {
+        if (credentials.isPresent()) {
+            expiring = watch;
+        }
+    }
+
+    /** Each node reports its own certificate, see {@link #certificateExpiry}. */
+    private void onClient(PeerCertificate certificate, String address) {
+        ExpiryWatch watch = expiring;
+        if (watch != null && !certificate.node()) {
+            watch.onCertificate(certificate.name(), certificate.beginMillis(), certificate.expiryMillis(), address);
+        }
+    }
+
     private TlsPort port(String name, NodeSslContext context, InstantSource clock) {
-        return new TlsPort(context, new RefusalLog(name, System::nanoTime, event -> events.accept(event)), clock);
+        return new TlsPort(
+                context, new RefusalLog(name, System::nanoTime, event -> events.accept(event)), clock, this::onClient);
     }
 
     /**

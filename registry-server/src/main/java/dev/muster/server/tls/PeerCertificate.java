@@ -9,6 +9,8 @@ import io.grpc.ServerCall;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -19,10 +21,11 @@ import javax.net.ssl.SSLSession;
  * @param isPresent whether the other side has presented a certificate
  * @param name the common name of its subject; empty if there is no certificate
  * @param node whether it identifies a node of the cluster
+ * @param beginMillis the first moment at which the certificate of the chain that expires first is valid, since 1970
  * @param expiryMillis the last moment at which all certificates of the presented chain are valid, since 1970
  */
-public record PeerCertificate(boolean isPresent, String name, boolean node, long expiryMillis) {
-    static final PeerCertificate NONE = new PeerCertificate(false, "", false, Long.MAX_VALUE);
+public record PeerCertificate(boolean isPresent, String name, boolean node, long beginMillis, long expiryMillis) {
+    static final PeerCertificate NONE = new PeerCertificate(false, "", false, 0, Long.MAX_VALUE);
     private static final String KEY = PeerCertificate.class.getName();
 
     /** Returns the certificate of the connection of this call. It is parsed once for each connection. */
@@ -64,6 +67,10 @@ public record PeerCertificate(boolean isPresent, String name, boolean node, long
                     true,
                     CertificateNames.common(certificate),
                     CertificateNames.node(certificate).isPresent(),
+                    Collections.min(chain, Comparator.comparing(X509Certificate::getNotAfter))
+                            .getNotBefore()
+                            .toInstant()
+                            .toEpochMilli(),
                     CertificateExpiry.first(chain).toEpochMilli());
         } catch (SSLPeerUnverifiedException withoutCertificate) {
             return NONE;

@@ -10,6 +10,7 @@ import { currentRoute } from './base/route.js';
 import { rememberScroll, restoreScroll } from './base/scroll.js';
 import { addRevision } from './charts/throughput.js';
 import { attempt, get } from './data/api.js';
+import { CREDENTIALS_INTERVAL_MILLIS, readExpiring } from './data/credentials.js';
 import { noteFeatureLevel } from './data/feature-level.js';
 import { summarize } from './data/fleet.js';
 import { readVisibleKeyspaces } from './data/keyspaces.js';
@@ -37,7 +38,7 @@ const state = {
   route: currentRoute(),
   page: pageOf(currentRoute()),
   content: {},
-  context: { cluster: {}, fleet: {}, sites: {}, keyspaces: {} },
+  context: { cluster: {}, fleet: {}, sites: {}, keyspaces: {}, credentials: {} },
 };
 
 function draw() {
@@ -101,6 +102,7 @@ const cluster = followContext('cluster', readCluster, CLUSTER_INTERVAL_MILLIS);
 const fleet = followContext('fleet', summarize);
 const sites = followContext('sites', readSites);
 const keyspaces = followContext('keyspaces', readVisibleKeyspaces);
+const credentials = followContext('credentials', readExpiring, CREDENTIALS_INTERVAL_MILLIS);
 let content = followContent();
 
 /** Shows the page that the URL names. A page with other parameters keeps its old data until the new data is there. */
@@ -121,7 +123,7 @@ function open(delayMillis = 0) {
   }
 }
 
-const reloadAll = () => [cluster, fleet, sites, keyspaces, content].forEach((each) => each.reload());
+const reloadAll = () => [cluster, fleet, sites, keyspaces, credentials, content].forEach((each) => each.reload());
 
 // All modules are here, so the page works.
 document.body.replaceChildren();

@@ -202,11 +202,29 @@ export type Site = Instance & { state: Judgement; age: string };
 export type SiteReport = { sites: Site[]; failovers: Instance[] };
 
 /** What is read for all pages. */
+export type ExpiringCredential = {
+  name: string;
+  kind: string;
+  id: string;
+  expires: string;
+  address: string;
+  lastUsed: string;
+  shortLived: boolean;
+};
+
+export type ExpiringCredentials = {
+  credentials: ExpiringCredential[];
+  omitted: number;
+  hidden: boolean;
+  unanswered: { node: string; problem: string }[];
+};
+
 export type Context = {
   cluster: Reading<{ nodes: Member[]; leaderChanges: number }>;
   fleet: Reading<Summary>;
   sites: Reading<SiteReport>;
   keyspaces: Reading<Keyspace[]>;
+  credentials: Reading<ExpiringCredentials>;
 };
 
 export type View<Load extends (route: Route) => unknown> = (

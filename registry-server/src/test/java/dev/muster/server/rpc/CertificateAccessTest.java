@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.muster.config.node.TlsMode;
 import dev.muster.server.config.ServerConfig;
 import dev.muster.server.health.NodeHealth;
+import dev.muster.server.metrics.MetricsFormat;
 import dev.muster.server.metrics.NodeMetrics;
 import dev.muster.server.replica.Replicas;
+import dev.muster.server.rpc.access.Authenticator;
 import dev.muster.server.rpc.access.Caller;
 import dev.muster.server.rpc.access.LocalCaller;
 import dev.muster.server.rpc.service.LocalNode;
@@ -21,6 +23,8 @@ import dev.muster.v1.AccessGrpc;
 import dev.muster.v1.ChangeAccessRequest;
 import dev.muster.v1.Credential;
 import dev.muster.v1.Error;
+import dev.muster.v1.ListExpiringRequest;
+import dev.muster.v1.ListExpiringResponse;
 import dev.muster.v1.LookupRequest;
 import dev.muster.v1.Principal;
 import dev.muster.v1.PrincipalCredential;
@@ -127,6 +131,49 @@ final class CertificateAccessTest {
                         .setCredential(Credential.newBuilder().setId("laptop"))));
 
         assertThat(denied(channel("orders")).getReason()).isEqualTo(Reason.REASON_PERMISSION_DENIED);
+    }
+
+    @Test
+    void expiringCredentialsAreNamedOnlyToOperatorsAndNodes() throws IOException {
+        new TlsFolder(certificates).add(List.of(Subject.client("cron")), Instant.now(), Duration.ofDays(10));
+        Metadata token = new Metadata();
+        token.put(Authenticator.AUTHORIZATION, "Bearer secret");
+        change(ChangeAccessRequest.newBuilder()
+                .setSetPrincipal(Principal.newBuilder().setName("payments")));
+        change(ChangeAccessRequest.newBuilder()
+                .setAddCredential(PrincipalCredential.newBuilder()
+                        .setPrincipal("payments")
+                        .setCredential(Credential.newBuilder()
+                                .setId("t1")
+                                .setTokenHash(Authenticator.tokenHash(token))
+                                .setExpiresMillis(
+                                        Instant.now().plus(Duration.ofDays(20)).toEpochMilli()))));
+
+        ListExpiringResponse forOthers = AccessGrpc.newBlockingStub(channel("cron"))
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(token))
+                .listExpiring(ListExpiringRequest.getDefaultInstance());
+
+        assertThat(forOthers)
+                .isEqualTo(ListExpiringResponse.newBuilder()
+                        .setOmitted(3)
+                        .setHidden(true)
+                        .build());
+        for (String caller : List.of("operator", "node-2")) {
+            assertThat(AccessGrpc.newBlockingStub(channel(caller))
+                            .listExpiring(ListExpiringRequest.getDefaultInstance())
+                            .getCredentialsList())
+                    .extracting(each -> String.join(
+                            " ", each.getKind(), each.getName(), each.getAddress(), "" + each.getShortLived()))
+                    .containsExactly(
+                            "certificate cron 127.0.0.1 false",
+                            "token payments 127.0.0.1 false",
+                            "certificate operator 127.0.0.1 true");
+        }
+        assertThat(new String(
+                        node.metrics.page().render(MetricsFormat.accepted("")).body(), StandardCharsets.UTF_8))
+                .contains("muster_client_credentials_expiring{kind=\"certificate\"} 1.0")
+                .contains("muster_client_credentials_expiring{kind=\"token\"} 1.0")
+                .doesNotContain("cron", "payments");
     }
 
     /** A node that forwards a call names the certificate of the client. */

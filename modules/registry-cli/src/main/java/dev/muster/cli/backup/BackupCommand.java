@@ -215,7 +215,8 @@ public final class BackupCommand {
                             names = "--data",
                             required = true,
                             paramLabel = "FOLDER",
-                            description = "The data folder of the node. It must be empty or absent, or that of a stopped node that waits for a backup.")
+                            description =
+                                    "The data folder of the node. It must be empty or absent, or that of a stopped node that waits for a backup.")
                     Path data) {
         BackupSummary restored = FileProblem.unchecked(() -> Restore.into(data, file));
         show(

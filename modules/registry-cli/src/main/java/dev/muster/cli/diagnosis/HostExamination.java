@@ -183,6 +183,7 @@ final class HostExamination {
             for (String warning : KeyspaceWarnings.read(client)) {
                 found.add(Finding.ofMessage(Severity.NOTE, "keyspaces", warning, "see 'muster keys ls'"));
             }
+            found.addAll(CredentialFindings.of(client, nodes.answers(), Instant.now()));
             found.addAll(SiteFindings.of(RegisteredSites.read(client, nodes.answers(), Instant.now())));
         }
         return new ClusterAnswers(nodes.withoutOutsiders().nodes(), found, backups, settings.tls());

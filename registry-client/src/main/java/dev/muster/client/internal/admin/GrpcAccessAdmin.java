@@ -8,6 +8,7 @@ import dev.muster.client.AccessRole;
 import dev.muster.client.AccessRule;
 import dev.muster.client.Credential;
 import dev.muster.client.ExpectedDenial;
+import dev.muster.client.ExpiringCredentials;
 import dev.muster.client.Member;
 import dev.muster.client.MusterException;
 import dev.muster.client.Permission;
@@ -18,7 +19,10 @@ import dev.muster.v1.AccessGrpc;
 import dev.muster.v1.ChangeAccessRequest;
 import dev.muster.v1.ListAccessRequest;
 import dev.muster.v1.ListAccessResponse;
+import dev.muster.v1.ListExpiringRequest;
+import dev.muster.v1.ListExpiringResponse;
 import dev.muster.v1.PrincipalCredential;
+import dev.muster.v1.UnansweredNode;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -30,6 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Administration of access by unary calls. Thread-safe. */
 public final class GrpcAccessAdmin implements AccessAdmin {
@@ -75,6 +80,28 @@ public final class GrpcAccessAdmin implements AccessAdmin {
                         denial.getCount(),
                         Instant.ofEpochMilli(denial.getLastMillis())))
                 .toList();
+    }
+
+    @Override
+    public ExpiringCredentials expiring() {
+        ListExpiringResponse list = blocking.awaitRead(
+                calls.read(AccessGrpc.getListExpiringMethod(), ListExpiringRequest.getDefaultInstance()));
+        return new ExpiringCredentials(
+                list.getCredentialsList().stream()
+                        .map(each -> new ExpiringCredentials.Entry(
+                                each.getName(),
+                                each.getKind(),
+                                each.getId(),
+                                Instant.ofEpochMilli(each.getExpiresMillis()),
+                                each.getAddress(),
+                                Instant.ofEpochMilli(each.getLastUsedMillis()),
+                                each.getShortLived()))
+                        .toList(),
+                list.getOmitted(),
+                list.getHidden(),
+                list.getUnansweredList().stream()
+                        .collect(Collectors.toMap(
+                                UnansweredNode::getNode, UnansweredNode::getProblem, (one, other) -> one)));
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -22,10 +23,12 @@ public final class NewestSslContext extends SslContext {
 
     private final ReloadingTls tls;
     private volatile Built built;
+    private volatile List<X509Certificate> checkedChain;
 
     private NewestSslContext(ReloadingTls tls) {
         this.tls = tls;
         this.built = build(tls.current());
+        this.checkedChain = built.credentials().chain();
     }
 
     /**
@@ -54,9 +57,12 @@ public final class NewestSslContext extends SslContext {
         }
     }
 
-    /** Reads changed files, and logs whether the certificate of the client expires soon. */
-    public void check() {
+    /** Reads changed files, and logs whether the certificate of the client expires soon. Returns whether it was replaced since the last check. */
+    public boolean check() {
         newest();
+        List<X509Certificate> before = checkedChain;
+        checkedChain = built.credentials().chain();
+        return !before.equals(checkedChain);
     }
 
     private SslContext newest() {

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -115,6 +116,11 @@ public final class Nodes {
         if (route != null) {
             spareRoutes.add(route);
         }
+    }
+
+    /** Makes the next call to each address use a new connection. */
+    void retireAll() {
+        new TreeSet<>(routes.keySet()).forEach(this::retire);
     }
 
     /** Replaces a connection that delivers nothing, and avoids its address. */

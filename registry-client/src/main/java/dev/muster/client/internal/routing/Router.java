@@ -341,6 +341,15 @@ public final class Router {
         nodes.term = 0;
     }
 
+    /**
+     * The client has another certificate, which only new connections present. Running calls finish on the old ones. {@link
+     * Placement} moves the streams after a probe has shown that a new connection works.
+     */
+    public void certificateReplaced() {
+        nodes.retireAll();
+        closeSpareRoutes();
+    }
+
     /** The cluster has these members. */
     public void membersReported(Collection<String> members) {
         nodes.retain(members);

@@ -204,6 +204,23 @@ final class RouterTest {
         assertThat(router.nodes().home()).isNotEqualTo(A);
     }
 
+    @Test
+    void sessionMovesToAConnectionWithTheNewCertificateOnlyAfterItWorks() {
+        Route old = openSession();
+        follow(B, 1, A);
+        pass(Times.SETTLING);
+
+        router.certificateReplaced();
+        router.keepAliveAnswered(Duration.ofMillis(1));
+        assertThat(streams).containsExactly(old);
+        assertThat(closed).isEmpty();
+
+        answers.forEach(Runnable::run);
+        router.keepAliveAnswered(Duration.ofMillis(1));
+        assertThat(streams).doesNotHaveDuplicates().extracting(Route::address).containsExactly(A, A);
+        assertThat(closed).containsExactly(old);
+    }
+
     private Route openSession() {
         connect();
         Route home = streams.get(0);

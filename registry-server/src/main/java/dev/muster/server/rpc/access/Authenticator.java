@@ -5,6 +5,7 @@ import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import dev.muster.core.access.AccessControl;
 import dev.muster.core.access.AccessControl.Identity;
+import dev.muster.server.credential.ExpiryWatch;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.v1.Credential;
@@ -26,11 +27,13 @@ public final class Authenticator {
     private static final String BEARER = "Bearer ";
 
     private final LongSupplier clockMillis;
+    private final ExpiryWatch expiring;
     private volatile @Nullable Replica replica;
     private volatile ByteString localOperator = ByteString.EMPTY;
 
     /** {@code clockMillis} is the wall clock, which decides whether a credential has expired. */
-    public Authenticator(LongSupplier clockMillis) {
+    public Authenticator(LongSupplier clockMillis, ExpiryWatch expiring) {
+        this.expiring = expiring;
         this.clockMillis = clockMillis;
     }
 
@@ -70,9 +73,10 @@ public final class Authenticator {
      * access is restricted.
      *
      * @param certificate the common name of the caller's certificate; empty without one
+     * @param address the IP address of the caller
      * @throws ReplicaException if the token is unknown or revoked, or the credential has expired
      */
-    String identify(ByteString tokenHash, String certificate) {
+    String identify(ByteString tokenHash, String certificate, String address) {
         Replica current = replica;
         if (current == null || (tokenHash.isEmpty() && certificate.isEmpty())) {
             return "";
@@ -80,7 +84,7 @@ public final class Authenticator {
         AccessControl access = current.state().access();
         if (tokenHash.isEmpty()) {
             Identity identity = access.identityOfCertificate(certificate);
-            return identity == null ? "" : valid(access, identity);
+            return identity == null ? "" : valid(access, identity, address);
         }
         if (tokenHash.equals(localOperator)) {
             return access.isOpen() ? "" : AccessControl.LOCAL_OPERATOR;
@@ -91,7 +95,7 @@ public final class Authenticator {
                     Reason.REASON_UNAUTHENTICATED,
                     "the token is unknown or revoked; nothing was executed; ask an operator for a new one");
         }
-        return identity == null ? "" : valid(access, identity);
+        return identity == null ? "" : valid(access, identity, address);
     }
 
     /** Returns the time until the credential of the caller expires; empty if it does not expire or is not needed. */
@@ -108,8 +112,12 @@ public final class Authenticator {
                 : OptionalLong.of(Math.max(0, identity.credential().getExpiresMillis() - clockMillis.getAsLong()));
     }
 
-    private String valid(AccessControl access, Identity identity) {
-        if (identity.isValidAt(clockMillis.getAsLong())) {
+    private String valid(AccessControl access, Identity identity, String address) {
+        long now = clockMillis.getAsLong();
+        if (identity.credential().getExpiresMillis() != 0 && !access.isOpen()) {
+            expiring.onCredential(identity, address, now);
+        }
+        if (identity.isValidAt(now)) {
             return identity.principal();
         }
         if (access.isOpen()) {

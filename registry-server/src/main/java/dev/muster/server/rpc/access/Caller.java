@@ -93,6 +93,11 @@ public final class Caller {
         return requestKey == null ? "" : requestKey;
     }
 
+    /** Whether the caller itself has presented the certificate of a node. */
+    public boolean isNode() {
+        return isNode;
+    }
+
     /** Whether another node forwarded the call. It is then not forwarded again. */
     public boolean forwarded() {
         return forwarded;
@@ -103,7 +108,7 @@ public final class Caller {
      * caller without credentials. Fails with UNAUTHENTICATED if the credentials are not valid.
      */
     public String identity() {
-        return authenticator.identify(tokenHash, certificate);
+        return authenticator.identify(tokenHash, certificate, address);
     }
 
     /**

@@ -8,12 +8,15 @@ import dev.muster.internal.v1.Command;
 import dev.muster.server.replica.Freshness;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.rpc.access.AccessDryRun;
+import dev.muster.server.rpc.access.Caller;
 import dev.muster.v1.AccessGrpc;
 import dev.muster.v1.ChangeAccessRequest;
 import dev.muster.v1.ChangeAccessResponse;
 import dev.muster.v1.Credential;
 import dev.muster.v1.ListAccessRequest;
 import dev.muster.v1.ListAccessResponse;
+import dev.muster.v1.ListExpiringRequest;
+import dev.muster.v1.ListExpiringResponse;
 import dev.muster.v1.Principal;
 import dev.muster.v1.Result;
 import io.grpc.stub.StreamObserver;
@@ -24,9 +27,12 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
     private final Freshness freshness;
     private final Writes writes;
     private final AccessDryRun dryRun;
+    private final ExpiryCalls expiry;
     private final Unary unary;
 
-    public AccessService(Replica replica, Freshness freshness, Writes writes, AccessDryRun dryRun, Unary unary) {
+    public AccessService(
+            Replica replica, Freshness freshness, Writes writes, AccessDryRun dryRun, ExpiryCalls expiry, Unary unary) {
+        this.expiry = expiry;
         this.replica = replica;
         this.freshness = freshness;
         this.writes = writes;
@@ -46,6 +52,11 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
     @Override
     public void list(ListAccessRequest request, StreamObserver<ListAccessResponse> observer) {
         unary.read(observer, () -> freshness.linearize().thenApply(nothing -> list(replica.state())));
+    }
+
+    @Override
+    public void listExpiring(ListExpiringRequest request, StreamObserver<ListExpiringResponse> observer) {
+        unary.read(observer, () -> expiry.list(request, Caller.current()));
     }
 
     private ListAccessResponse list(RegistryState state) {

@@ -11,8 +11,12 @@ import dev.muster.server.membership.MemberChanges;
 import dev.muster.server.replica.Freshness;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.watch.WatchHub;
+import dev.muster.v1.ListExpiringResponse;
 import io.grpc.BindableService;
+import io.grpc.Metadata;
 import io.grpc.ServerInterceptor;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
@@ -22,6 +26,7 @@ import java.util.function.Consumer;
  * @param locks the service for locks
  * @param fleet the service for the overview of services, hosts and losses
  * @param watchedLocks takes the reports of other nodes
+ * @param expiringAt asks the node at an address for the expiring credentials of its clients, with these headers
  * @param reports appends a text to the log of the node and to the event log
  */
 public record Backend(
@@ -38,4 +43,5 @@ public record Backend(
         EntryTail entries,
         MemberChanges members,
         FeatureLevelUpgrade upgrade,
+        BiFunction<String, Metadata, CompletableFuture<ListExpiringResponse>> expiringAt,
         Consumer<String> reports) {}

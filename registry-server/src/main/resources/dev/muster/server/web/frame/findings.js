@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the line at the top says about nodes, services, sites and keyspaces. It is green only if all are well. */
+/** What the line at the top says about nodes, services, sites, keyspaces and credentials. It is green only if all are well. */
+import { now } from '../base/clock.js';
 import { html } from '../base/html.js';
 import { WORST_FIRST, sortedBy } from '../base/order.js';
 import { consoleAt, isProxied, link } from '../base/route.js';
@@ -116,10 +117,25 @@ function aboutKeyspaces({ value = [], error }) {
 }
 
 /**
+ * Short-lived credentials always expire soon, and a caller without the names cannot tell them from others.
+ * @type {(credentials: Context['credentials']) => Finding[]}
+ */
+function aboutCredentials({ value }) {
+  const [first, ...others] = value?.credentials.filter(({ shortLived }) => !shortLived) ?? [];
+  if (!first) {
+    return [];
+  }
+  const verb = Date.parse(first.expires) < now() ? 'expired' : 'expires';
+  const more = others.length ? ` ${count(others.length, 'other credential needs', 'others need')} attention.` : '';
+  const text = `The ${first.kind} of ${first.name} ${verb} on ${localTime(first.expires)}.${more}`;
+  return [{ level: 'warn', text, href: link(['nodes']) }];
+}
+
+/**
  * Returns all findings, the worst first.
  * @type {(context: Context) => Finding[]}
  */
-export function findings({ cluster, fleet, sites, keyspaces }) {
+export function findings({ cluster, fleet, sites, keyspaces, credentials }) {
   if (cluster.error) {
     return [
       cluster.error.needsToken ? { level: 'off', text: 'Nothing is known without a token.' } : disconnected(cluster),
@@ -135,7 +151,12 @@ export function findings({ cluster, fleet, sites, keyspaces }) {
   const services = aboutServices(fleet, sites);
   // Without a leader nothing expires, so good news about services may be old.
   const isDoubtful = nodes[0].level === 'bad' && ['ok', 'minor'].includes(services.level);
-  const others = [...aboutSites(sites), ...aboutKeyspaces(keyspaces), ...aboutCoverage(fleet)];
+  const others = [
+    ...aboutSites(sites),
+    ...aboutKeyspaces(keyspaces),
+    ...aboutCredentials(credentials),
+    ...aboutCoverage(fleet),
+  ];
   const all = [...nodes, ...(isDoubtful ? [] : [services]), ...others];
   return sortedBy(all, ({ level }) => WORST_FIRST.indexOf(level));
 }

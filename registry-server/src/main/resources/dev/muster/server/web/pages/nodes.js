@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The nodes of the cluster, what each reports, and changes of the leader. */
+/** The nodes of the cluster, what each reports, clients whose credentials expire, and changes of the leader. */
 import { now } from '../base/clock.js';
 import { html } from '../base/html.js';
 import { consoleAt, isProxied } from '../base/route.js';
@@ -11,6 +11,7 @@ import { attempt, write } from '../data/api.js';
 import { leaderEvents } from '../data/leader-changes.js';
 import { lagOf, nodeState } from '../data/members.js';
 import { Card } from '../parts/blocks.js';
+import { CredentialsCard } from '../parts/credentials.js';
 import { Action } from '../parts/dialog.js';
 import { Badge, Literal } from '../parts/inline.js';
 import { Table } from '../parts/table.js';
@@ -73,7 +74,7 @@ const columns = (nodes, missing) => [
 const keyOf = ({ node }) => node;
 
 /** @type {View<typeof load>} */
-export function view(changes, route, { cluster: { value }, fleet }) {
+export function view(changes, route, { cluster: { value }, fleet, credentials }) {
   if (!value) {
     return null;
   }
@@ -83,6 +84,7 @@ export function view(changes, route, { cluster: { value }, fleet }) {
   <${Card} title="Members" isAboutNodes tools=${Action({ label: 'Write a snapshot', change: SNAPSHOT, missing })}>
     <${Table} label="Nodes" columns=${columns(value.nodes, missing)} rows=${value.nodes} keyOf=${keyOf} />
   <//>
+  ${CredentialsCard(credentials)}
   <div class="columns even">
     <${Card} title="Replication" isAboutNodes><div class="card-body">${ClusterDiagram(value)}</div><//>
     <div class="stack">

@@ -1,0 +1,205 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.credential;
+
+import dev.muster.core.access.AccessControl;
+import dev.muster.core.access.AccessControl.Identity;
+import dev.muster.v1.Credential;
+import dev.muster.v1.ExpiringCredential;
+import dev.muster.v1.Principal;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Remembers the credentials that clients of this node use and that expire within 30 days. Clients that share a credential
+ * are one entry. Thread-safe; the use of a known credential, or of one that lasts longer, takes no lock.
+ *
+ * <p>An entry stays for a day after its last use, so that it covers a daily job and a client that the expiry has cut off. It
+ * goes sooner if the credential is revoked, or if its client presents a later certificate.
+ */
+public final class ExpiryWatch {
+    public static final String CERTIFICATE = "certificate";
+    public static final String TOKEN = "token";
+
+    /** How often {@link #sweep} has to run. An open connection has to report its certificate as often. */
+    public static final Duration INTERVAL = Duration.ofMinutes(1);
+
+    static final int MAX_ENTRIES = 2_000;
+
+    private static final long SOON_MILLIS = Duration.ofDays(30).toMillis();
+
+    /** A credential with such a lifetime is rotated by a program, or is meant to end. */
+    private static final long SHORT_LIFETIME_MILLIS = Duration.ofDays(3).toMillis();
+
+    private static final long KEEP_MILLIS = Duration.ofHours(25).toMillis();
+
+    /** For short-lived and renewed credentials. After this time no connection uses them any more. */
+    private static final long KEEP_BRIEFLY_MILLIS = 2 * INTERVAL.toMillis();
+
+    private static final Comparator<Key> BY_NAME = Comparator.comparing(Key::name)
+            .thenComparing(Key::id)
+            .thenComparingLong(Key::expiresMillis)
+            .thenComparing(Key::kind);
+
+    private final LongSupplier clockMillis;
+    private final NavigableMap<Key, Use> uses = new ConcurrentSkipListMap<>(BY_NAME);
+
+    /** The same entries in the order in which they are kept. Guarded by this. */
+    private final NavigableSet<Use> byUrgency = new TreeSet<>(Comparator.comparing((Use use) -> use.isShortLived)
+            .thenComparingLong(use -> use.key.expiresMillis())
+            .thenComparing(use -> use.key, BY_NAME));
+
+    /** The access rules do not say when a token was created. These had more than a short lifetime left in a sweep. */
+    private volatile Set<Key> longLived = Set.of();
+
+    /** {@code id} is that in the access rules; empty for the expiry of a certificate itself. */
+    private record Key(String name, String kind, String id, long expiresMillis) {
+        static Key of(String principal, Credential credential) {
+            return new Key(
+                    principal,
+                    credential.hasTokenHash() ? TOKEN : CERTIFICATE,
+                    credential.getId(),
+                    credential.getExpiresMillis());
+        }
+    }
+
+    private static final class Use {
+        final Key key;
+        final boolean isShortLived;
+        volatile String address = "";
+        volatile long lastMillis;
+        volatile boolean isRenewed;
+
+        Use(Key key, boolean isShortLived) {
+            this.key = key;
+            this.isShortLived = isShortLived;
+        }
+
+        void update(String client, long now) {
+            // Many threads come here for a busy client, and a read costs less than a write.
+            if (isRenewed || Math.abs(now - lastMillis) >= 1_000) {
+                address = client;
+                lastMillis = now;
+                isRenewed = false;
+            }
+        }
+
+        boolean isOver(long now) {
+            return now - lastMillis > (isShortLived || isRenewed ? KEEP_BRIEFLY_MILLIS : KEEP_MILLIS);
+        }
+    }
+
+    /** {@code clockMillis} is the wall clock. */
+    public ExpiryWatch(LongSupplier clockMillis) {
+        this.clockMillis = clockMillis;
+    }
+
+    /** A connection from this address has a certificate that is valid between these times. */
+    public void onCertificate(String name, long beginMillis, long expiresMillis, String address) {
+        Key key = new Key(name, CERTIFICATE, "", expiresMillis);
+        for (Use older :
+                uses.subMap(new Key(name, CERTIFICATE, "", Long.MIN_VALUE), key).values()) {
+            if (older.address.equals(address)) {
+                older.isRenewed = true;
+            }
+        }
+        long now = clockMillis.getAsLong();
+        if (expiresMillis - now <= SOON_MILLIS) {
+            record(key, expiresMillis - beginMillis <= SHORT_LIFETIME_MILLIS, address, now);
+        }
+    }
+
+    /** A client at this address has presented a credential of the access rules, which may have expired. */
+    public void onCredential(Identity identity, String address, long now) {
+        long expires = identity.credential().getExpiresMillis();
+        if (expires != 0 && expires - now <= SOON_MILLIS) {
+            Key key = Key.of(identity.principal(), identity.credential());
+            record(key, expires - now <= SHORT_LIFETIME_MILLIS && !longLived.contains(key), address, now);
+        }
+    }
+
+    private void record(Key key, boolean isShortLived, String address, long now) {
+        Use known = uses.get(key);
+        if (known != null) {
+            known.update(address, now);
+            return;
+        }
+        Use use = new Use(key, isShortLived);
+        use.update(address, now);
+        add(use);
+    }
+
+    private synchronized void add(Use use) {
+        if (uses.putIfAbsent(use.key, use) == null) {
+            byUrgency.add(use);
+            if (byUrgency.size() > MAX_ENTRIES) {
+                remove(byUrgency.last());
+            }
+        }
+    }
+
+    private synchronized void remove(Use use) {
+        uses.remove(use.key, use);
+        byUrgency.remove(use);
+    }
+
+    /** Forgets what is no longer used or was revoked, and notes which credentials of these rules are long-lived. */
+    public void sweep(AccessControl access) {
+        long now = clockMillis.getAsLong();
+        Set<Key> lasting = new HashSet<>();
+        for (Principal principal : access.principals()) {
+            for (Credential credential : principal.getCredentialsList()) {
+                long left = credential.getExpiresMillis() - now;
+                if (credential.getExpiresMillis() != 0 && left <= SOON_MILLIS) {
+                    Key key = Key.of(principal.getName(), credential);
+                    if (left > SHORT_LIFETIME_MILLIS || longLived.contains(key)) {
+                        lasting.add(key);
+                    }
+                }
+            }
+        }
+        longLived = lasting;
+        entries().stream().filter(use -> !isCurrent(use, access, now)).forEach(this::remove);
+    }
+
+    /** Returns the entries, the earliest expiry first. Short-lived ones come last. */
+    public List<ExpiringCredential> list(AccessControl access) {
+        long now = clockMillis.getAsLong();
+        return entries().stream()
+                .filter(use -> isCurrent(use, access, now))
+                .map(use -> ExpiringCredential.newBuilder()
+                        .setName(use.key.name())
+                        .setKind(use.key.kind())
+                        .setId(use.key.id())
+                        .setExpiresMillis(use.key.expiresMillis())
+                        .setAddress(use.address)
+                        .setLastUsedMillis(use.lastMillis)
+                        .setShortLived(use.isShortLived)
+                        .build())
+                .toList();
+    }
+
+    private synchronized List<Use> entries() {
+        return List.copyOf(byUrgency);
+    }
+
+    private static boolean isCurrent(Use use, AccessControl access, long now) {
+        return !use.isOver(now)
+                && (use.key.id().isEmpty() || (!access.isOpen() && has(access.principal(use.key.name()), use.key)));
+    }
+
+    private static boolean has(@Nullable Principal principal, Key key) {
+        return principal != null
+                && principal.getCredentialsList().stream()
+                        .anyMatch(credential ->
+                                Key.of(principal.getName(), credential).equals(key));
+    }
+}
