@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * at a chosen moment, and fixed times. Records all requests. Supports one command at a time.
  */
 public final class FakeMuster implements MusterClient {
+    public final FakeAccess access = new FakeAccess();
     public final FakeCluster cluster = new FakeCluster();
     public final FakeKeyspaces keyspaces = new FakeKeyspaces();
     public final FakeLocks locks = new FakeLocks();
@@ -215,7 +216,7 @@ public final class FakeMuster implements MusterClient {
 
     @Override
     public AccessAdmin access() {
-        throw new UnsupportedOperationException();
+        return access;
     }
 
     @Override

@@ -7,11 +7,13 @@ import dev.muster.cli.FakeCluster;
 import dev.muster.cli.Shell;
 import dev.muster.cli.Shell.Run;
 import dev.muster.cli.process.ListeningProcess;
+import dev.muster.client.ExpiringCredentials;
 import dev.muster.client.UnreachablePort;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -37,6 +39,15 @@ final class DoctorCommandTest {
         assertThat(run.exitCode()).isEqualTo(5);
         assertThat(shell.muster.settings).isNotNull();
         assertThat(shell.muster.settings.discovery()).isFalse();
+    }
+
+    @Test
+    void clientWhoseTokenHasExpiredIsNamed() {
+        shell.muster.cluster.status.add(FakeCluster.telling("a", 1, "", List.of(), List.of()));
+        shell.muster.access.expiring.add(new ExpiringCredentials.Entry(
+                "orders", "token", "t1", Instant.EPOCH, "10.0.0.5", Instant.EPOCH, false));
+
+        assertThat(shell.run("doctor").data()).contains("note: the token t1 of orders expired on 1970-01-01");
     }
 
     @Test
