@@ -39,6 +39,9 @@ survey() {
     if grep -qE '^http: *"?off' "$settings"; then echo "http off"; fi
     echo "cluster $(words_of cluster)"
     echo "standby $(words_of standby)"
+    echo "bootstrap $(words_of bootstrap)"
+    grep '' "$settings" | sed 's/^/setting |/' || true
+    if [[ -r $manifest ]]; then entry environment "$manifest" | sed 's/^/manifest |/'; fi
     peers "$settings" | sed 's/^/member /'
     # The settings before their last change.
     if [[ -r $settings.old ]]; then peers "$settings.old" | sed 's/^/former /'; fi
@@ -51,9 +54,20 @@ survey() {
   elif holds_data; then
     echo "data /var/lib/muster"
   fi
-  if [[ -e $unfinished ]]; then echo "unfinished $(<"$unfinished")"; fi
+  if [[ -e $unfinished ]]; then echo "unfinished $(read_mark)"; fi
+  survey_layout
   if [[ -e $tls/ca.pem ]]; then certificates_in "$tls/ca.pem" | sed 's/^/authority /'; fi
   echo "state $(node_state)"
+}
+
+# The facts about users, keeper and backups.
+survey_layout() {
+  if has_own_users; then echo "layout $(<"$layout")"; fi
+  if [[ -e $inventory ]]; then sed -n 's/^host /inventory /p' "$inventory"; fi
+  if [[ -e $exposed_tokens ]]; then echo "exposed yes"; fi
+  if keeper_runs; then echo "keeper runs"; fi
+  if [[ -e $tls/keeper.pem ]]; then echo "keeper-certificate $(certificates_in "$tls/keeper.pem" | sed -n 1p)"; fi
+  backup_units | sed -n 's/^[^ ]* run /backups /p'
 }
 
 # The first IPv4 address of a name as this host sees it, else the first address of any kind.
@@ -69,8 +83,11 @@ require_space() {
   ((free >= $2)) || echo "problem $free MiB are free for $1 (expected: at least $2 MiB)"
 }
 
-# A folder that cannot be read is not empty.
-holds_data() { [[ -e /var/lib/muster || -L /var/lib/muster ]] && [[ -n $(ls -A -I lost+found /var/lib/muster/ 2>&1) ]]; }
+# A folder that cannot be read is not empty. A node that waits for a restore has files, but no data.
+holds_data() {
+  if [[ -e /var/lib/muster/waiting && ! -e /var/lib/muster/restore ]] && has_own_users; then return 1; fi
+  [[ -e /var/lib/muster || -L /var/lib/muster ]] && [[ -n $(ls -A -I lost+found /var/lib/muster/ 2>&1) ]]
+}
 
 # Prints the value of a setting, or the elements of its list with spaces between them. usage: words_of KEY
 words_of() {

@@ -31,14 +31,26 @@ is_new_node() { ! [[ -e $settings ]] || { ! [[ -e $manifest ]] && ! has_server_u
 # Makes the keeper use the cluster in "peers". A host for services names its cluster in a variable, which would win. It
 # stays if it names all members, as it does with the endpoints of two sites. usage: use_peers MEMBER...
 use_peers() {
-  local file=/etc/muster/environment named member lacks=''
-  named=$(grep -sE '^[[:space:]]*MUSTER_ENDPOINTS=' "$file" | tr -s "=,\"' " '\n') || true
-  for member in "${@#*=}"; do grep -qxF -- "${member% *}" <<<"$named" || lacks=yes; done
-  if [[ -n $named && -n $lacks ]]; then
+  local endpoints=("${@#*=}")
+  if [[ -n $(variable MUSTER_ENDPOINTS) ]] && ! has_endpoints "${endpoints[@]% *}"; then
     sed -E 's/^[[:space:]]*MUSTER_ENDPOINTS=/# With a node on this host, the keeper uses "peers" of muster.yaml.\n# &/' \
-      "$file" | put "$(stat -L -c %a -- "$file")" "$file"
+      "$environment" | put_environment
   fi
 }
+
+# Prints the value of a variable in the keeper's environment. usage: variable NAME
+variable() {
+  { cat -- "$tls/environment" "$environment" 2>/dev/null || true; } | sed -nE "s/^[[:space:]]*$1=//p" | tail -n 1 | tr -d "\"'\r"
+}
+
+# Whether MUSTER_ENDPOINTS has all of these endpoints.
+has_endpoints() {
+  local each named
+  named=$(variable MUSTER_ENDPOINTS | tr ', ' '\n')
+  for each in "$@"; do grep -qxF -- "$each" <<<"$named" || return 1; done
+}
+
+put_environment() { put "$(stat -L -c %a -- "$environment")" "$environment"; }
 
 # Writes the settings of the node, which uses TLS if it has a certificate. The keeper and the commands read the members
 # of the cluster from "peers".
@@ -46,17 +58,52 @@ write_settings() {
   if is_new_node; then use_peers "${@:2}"; fi
   if ! [[ -e $settings ]]; then
     # Somebody else may have restored a backup there. The folder may be the root of a disk.
-    find /var/lib/muster -mindepth 1 -maxdepth 1 ! -name lost+found -exec chown -R muster:muster {} +
+    if has_own_users; then
+      hand_over /var/lib/muster muster-node
+    else
+      find /var/lib/muster -mindepth 1 -maxdepth 1 ! -name lost+found -exec chown -R muster:muster {} +
+    fi
     new_settings "$@" | put 0644 "$settings"
   elif [[ $(peers "$settings") != "$(printf '%s\n' "${@:2}")" ]]; then
     with_peers "${@:2}" | put 0644 "$settings"
   fi
 }
 
-# Writes the manifest of the node for the keeper, and the file with which the host starts the keeper. What an operator
+# Sets "bootstrap", which a node reads at its next start. The file keeps its time, so that "start" restarts no keeper, and
+# FILE.old keeps the former members. usage: set_bootstrap on|off
+set_bootstrap() {
+  cp -p -- "$settings" "$settings.new"
+  {
+    grep -v '^bootstrap:' "$settings"
+    echo "bootstrap: $1  # With off, nodes that have all lost their data wait for a restore."
+  } >"$settings.new"
+  touch -r "$settings" "$settings.new"
+  sync -- "$settings.new"
+  mv -- "$settings.new" "$settings"
+}
+
+allow_bootstrap() {
+  stop_waiting_node
+  set_bootstrap on
+}
+
+stop_waiting_node() {
+  if [[ -e $manifest ]] && keeper_runs; then as_muster keeper stop "$unit" >/dev/null </dev/null; fi
+  has_no_node || stop </dev/null
+}
+
+write_inventory() {
+  printf '%s\n' '# The hosts of this cluster. hosts.sh maintains this file.' "${@/#/host }" | put 0644 "$inventory"
+}
+
+# Writes the manifest of the node for the keeper, and the files with which the host starts the keeper. What an operator
 # has changed in these files stays.
 write_units() {
   write_manifest
+  write_keeper_files
+}
+
+write_keeper_files() {
   [[ -e /etc/profile.d/muster.sh ]] || put 0644 /etc/profile.d/muster.sh <<TEXT
 PATH=\$PATH:$home/bin
 if [ -r $tls/environment ]; then set -a; . $tls/environment; set +a; fi
@@ -72,6 +119,7 @@ if [ -e $tls/environment ]; then set -a; . $tls/environment; fi
 exec runuser -u muster -- $home/bin/muster keeper run --daemon
 TEXT
   fi
+  if has_own_users; then run_keeper_as_root; fi
 }
 
 # Writes the manifest, or corrects the one that exists: its probe has to follow the address and the port of the node, and
@@ -83,6 +131,8 @@ write_manifest() {
   for key in start restart; do
     if [[ -n $(entry argv "$source") && -z $(entry "$key" "$source") ]]; then text+=$'\n'$(entry "$key" "$example"); fi
   done
+  if has_own_users && [[ -z $(entry user "$source") ]]; then text+=$'\nuser: muster-node'; fi
+  if [[ $source == "$example" && -n ${further_keys:-} ]]; then text+=$'\n'$further_keys; fi
   put "$mode" "$manifest" <<<"$text"
   if [[ $text != *"$home/bin/muster"* ]]; then
     echo "$manifest does not run $home/bin/muster, so the node does not change to the release that hosts.sh installs"
@@ -113,7 +163,7 @@ shipped_units() {
 
 new_settings() {
   cat <<TEXT
-# hosts.sh wrote this file. It changes nothing but "peers" from now on. The keys are in $home/docs/reference/settings.md.
+# hosts.sh wrote this file. It changes only "peers" and "bootstrap" from now on. The keys are in $home/docs/reference/settings.md.
 node: $1
 data: /var/lib/muster
 $(peers_block "${@:2}")

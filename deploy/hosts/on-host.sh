@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: Apache-2.0
-# The functions that hosts.sh runs on a host as root. Bash reads two variables, the files on-host*.sh and then the
+# The functions that hosts.sh runs on a host as root. Bash reads some variables, the files on-host*.sh and then the
 # call of a function from its standard input. Its arguments are the fields of SSH_CONNECTION. Results go to standard output,
-# messages to standard error. on-host-facts.sh and on-host-settings.sh contain more functions.
+# messages to standard error. The other files on-host-*.sh contain more functions.
 # shellcheck disable=SC2034,SC2154 # The other files use these variables, and hosts.sh sets release.
 set -euo pipefail
 cd /
@@ -23,6 +23,13 @@ keeper_data=/var/lib/muster-keeper
 # Names a command of hosts.sh that has begun to give this host data, so that it can be repeated after an interruption.
 unfinished=/etc/muster/unfinished
 ssh_address=${3:-}
+environment=/etc/muster/environment
+# Exists if keeper, node, backups and services have separate users, and says "converting" until they all have.
+layout=/etc/muster/layout
+# The hosts of the cluster, with the names of their certificates. Only the planner understands its lines.
+inventory=/etc/muster/inventory
+# Copies of the tokens that services could read before the conversion, until the tokens are revoked.
+exposed_tokens=/etc/muster/exposed-tokens
 
 # Prints the lines of a top-level key of a YAML file, without comments. usage: entry KEY FILE
 entry() {
@@ -38,13 +45,15 @@ entry() {
   done <"$2"
 }
 
+# Prints the words of "argv" in a manifest, with a space after each.
+command_of() { entry argv "$1" | sed -E 's/^ *- / /' | tr -s "][,\"' \r\n" ' '; }
+
 # Prints the manifest that runs the node. Who has installed it by hand may have chosen another name.
 find_manifest() {
-  local usual=$manifests/registry-node.yaml file words
+  local usual=$manifests/registry-node.yaml file
   if ! [[ -e $usual ]]; then
     for file in "$manifests"/*.yaml; do
-      words=$(entry argv "$file" | tr -s "][,\"' \r\n-" ' ')
-      if [[ $words == */muster\ server\ * ]] && grep -qE -- "^[^#]*$settings" "$file"; then
+      if [[ $(command_of "$file") == */muster\ server\ * ]] && grep -qE -- "^[^#]*$settings" "$file"; then
         echo "$file"
         return
       fi
@@ -56,8 +65,11 @@ find_manifest() {
 manifest=$(find_manifest)
 unit=$(basename -- "$manifest" .yaml)
 
-# Runs a command of Muster. With TLS it uses the certificate that become_operator has set, else that of the keepers. If
-# TLS was set up by hand, there is only that of the node, which is enough to read the status of the cluster.
+has_own_users() { [[ -e $layout ]]; }
+
+# Runs a command of Muster as the user of the keeper, or as root with the key of an operator. With TLS it uses the
+# certificate that become_operator has set, else that of the keeper. If TLS was set up by hand, there is only that of the
+# node, which is enough to read the status of the cluster.
 # shellcheck disable=SC2030 # The variables are for this command only.
 as_muster() (
   set -a
@@ -67,17 +79,20 @@ as_muster() (
   elif [[ -z ${MUSTER_CERT:-} && $(tls_setting mode) == require ]]; then
     MUSTER_CACERT=$(tls_setting ca) MUSTER_CERT=$(tls_setting cert) MUSTER_KEY=$(tls_setting key)
   fi
+  if has_own_users || [[ -n ${operator:-} ]]; then exec "$programs/bin/muster" "$@"; fi
   exec runuser -u muster -- "$programs/bin/muster" "$@"
 )
 
+# Runs a command of Muster that needs no certificate. usage: as_user USER ARGUMENT...
+as_user() { runuser -u "$1" -- "$programs/bin/muster" "${@:2}"; }
+
 # Makes later commands use the certificate of the person who runs hosts.sh, which is an archive on standard input. This
-# host has it only until the current call ends.
+# host has it only until the current call ends, and only root can read it.
 become_operator() {
   if ! has_installed_tls; then return; fi
   operator=$(mktemp -d -p /run)
   trap 'rm -rf -- "$operator"' EXIT
   tar -x --no-same-owner -C "$operator"
-  chown -R muster "$operator"
   MUSTER_KEY=$(echo "$operator"/*-key.pem)
   # shellcheck disable=SC2031 # as_muster sets its own only if these are missing.
   export MUSTER_CACERT=$tls/ca.pem MUSTER_CERT=${MUSTER_KEY%-key.pem}.pem MUSTER_KEY
@@ -96,27 +111,34 @@ await() {
 
 # ---- files -----------------------------------------------------------------------------------------------------------
 
-# Unpacks the distribution from standard input to /opt/NAME, creates the user and the folders, and tests that programs
-# can run. Does not change which release is in use: "use" does that.
-install_distribution() {
+# Unpacks the distribution from standard input to /opt/NAME, creates the user of services, and tests that this user can run
+# the programs. Does not change which release is in use: "use" does that.
+install_programs() {
   local folder=/opt/$release
-  if [[ -n $packaged ]]; then
-    as_muster version >/dev/null
-    return
-  fi
-  if ! [[ -e $folder ]]; then
-    rm -rf -- "/opt/.$release.new"
-    mkdir -- "/opt/.$release.new"
-    tar -x --no-same-owner -C "/opt/.$release.new"
-    mv -- "/opt/.$release.new" "$folder"
-  fi
-  if ! getent passwd muster >/dev/null; then
-    useradd --system --user-group --home-dir /var/lib/muster --no-create-home --shell /usr/sbin/nologin muster
+  if [[ -z $packaged ]]; then
+    if ! [[ -e $folder ]]; then
+      rm -rf -- "/opt/.$release.new"
+      mkdir -- "/opt/.$release.new"
+      tar -x --no-same-owner -C "/opt/.$release.new"
+      mv -- "/opt/.$release.new" "$folder"
+    fi
+    create_user muster /var/lib/muster
+    if ! [[ -e $home ]]; then use; fi
   fi
   mkdir -p /etc/muster "$manifests"
-  install -d -o muster -g muster -m 0700 /var/lib/muster "$keeper_data"
-  if ! [[ -e $home ]]; then use; fi
-  as_muster version >/dev/null
+  as_user muster version >/dev/null
+}
+
+# The same for a cluster in which everything runs as that user.
+install_distribution() {
+  install_programs
+  if [[ -z $packaged ]] && ! has_own_users; then install -d -o muster -g muster -m 0700 /var/lib/muster "$keeper_data"; fi
+}
+
+# usage: create_user NAME HOME
+create_user() {
+  getent passwd "$1" >/dev/null ||
+    useradd --system --user-group --home-dir "$2" --no-create-home --shell /usr/sbin/nologin "$1"
 }
 
 # Whether the JDK of this host takes classes from a cache. One that came with the distribution may be for another JDK.
@@ -162,35 +184,57 @@ installed_release() {
   fi
 }
 
-mark_unfinished() { echo "$1" >"$unfinished"; }
-mark_finished() { rm -f -- "$unfinished"; }
+# The first line is the mark. The script of release 0.6.0 would give the data of node and keeper back to the services, so
+# with separate users there is a second line, which such a script takes for a problem of this host.
+mark_unfinished() {
+  if has_own_users; then
+    printf '%s\nproblem %s\n' "$1" 'it has separate users (expected: the hosts.sh of release 0.7.0 or newer)'
+  else
+    echo "$1"
+  fi >"$unfinished"
+}
+
+mark_finished() { if has_own_users; then mark_unfinished ''; else rm -f -- "$unfinished"; fi; }
+read_mark() { if [[ -e $unfinished ]]; then head -n 1 -- "$unfinished"; fi; }
 
 # Prepares the data folder of the node for a start with the backup on standard input, unless an interrupted run has done
 # that. usage: restore_backup MARK
 restore_backup() {
+  local user=muster folder=$keeper_data
   mark_unfinished "$1"
   if holds_data; then return; fi
-  backup=$(mktemp -p "$keeper_data" backup.XXXXXX) # Not local, because the trap runs at the end of the call.
+  if has_own_users; then
+    user=muster-node folder=/var/lib
+    stop_waiting_node
+    hand_over /var/lib/muster "$user"
+  fi
+  backup=$(mktemp -p "$folder" backup.XXXXXX) # Not local, because the trap runs at the end of the call.
   trap 'rm -f -- "$backup"' EXIT
   cat >"$backup"
-  chown muster "$backup"
-  as_muster backup restore "$backup" --data /var/lib/muster
+  chown "$user" "$backup"
+  as_user "$user" backup restore "$backup" --data /var/lib/muster
 }
 
-# Installs the certificates in the archive on standard input: those of the authorities, the node and the keeper, or only
-# some of them. Replaces older ones: running processes use the new ones for new connections. Only root can change them, and
-# only muster can read them.
+# Installs the certificates in the archive on standard input: those of the authorities, the node, the keeper and the
+# backups, or only some of them. Replaces older ones: running processes use the new ones for new connections. Only root can
+# change them, and only their user can read the keys.
 install_certificates() {
   rm -rf -- "$tls.new"
   mkdir -m 0700 -- "$tls.new"
   tar -x --no-same-owner -C "$tls.new"
-  chmod 0640 "$tls.new"/*
-  install -d -g muster -m 0750 "$tls"
-  chown root:muster "$tls.new"/*
+  if has_own_users; then
+    protect_certificates "$tls.new"/*
+    install -d -o root -g root -m 0755 "$tls"
+  else
+    chmod 0640 "$tls.new"/*
+    install -d -g muster -m 0750 "$tls"
+    chown root:muster "$tls.new"/*
+  fi
   mv -f -- "$tls.new"/* "$tls"
   rmdir -- "$tls.new"
   printf '%s\n' "MUSTER_CACERT=$tls/ca.pem" "MUSTER_CERT=$tls/keeper.pem" "MUSTER_KEY=$tls/keeper-key.pem" \
     >"$tls/environment"
+  if has_own_users; then chmod 0600 "$tls/environment"; fi
 }
 
 # Runs the planner for a machine that has no JDK. Standard input is an archive with the planner and the facts.
@@ -205,7 +249,7 @@ run_planner() {
 # ---- network ---------------------------------------------------------------------------------------------------------
 
 # Listens on HOST:PORT,... until the end of standard input. Prints "listening" when all ports are open.
-listen() { as_muster tour listen --endpoints "$1"; }
+listen() { as_user muster tour listen --endpoints "$1"; }
 
 # Tries to connect to each HOST:PORT. Prints each failure with its reason.
 reach() {
@@ -251,6 +295,11 @@ keeper_runs() { grep -q " $keeper_data/control\$" /proc/net/unix; }
 
 # Starts or restarts the keeper. Its units continue to run.
 start_keeper() {
+  if has_own_users; then hold_lease; fi
+  restart_keeper
+}
+
+restart_keeper() {
   if has_systemd; then
     systemctl daemon-reload
     systemctl enable --quiet muster-keeper
@@ -329,12 +378,15 @@ stop_unit() {
 
 # Stops the keeper. Systemd then does not start it at boot either.
 end_keeper() {
-  local pid
+  local owner pid
   if has_systemd; then
     if systemctl cat muster-keeper >/dev/null 2>&1; then systemctl disable --quiet --now muster-keeper; fi
   elif keeper_runs; then
-    read -r pid <"$keeper_data/keeper.pid"
-    kill "$pid"
+    # Whoever owns the folder can write any number into the file.
+    owner=$(stat -L -c %U -- "$keeper_data")
+    pid=$(runuser -u "$owner" -- head -n 1 -- "$keeper_data/keeper.pid")
+    # shellcheck disable=SC2016 # The inner shell expands it.
+    runuser -u "$owner" -- sh -c 'kill "$0"' "$pid"
     await 30 has_ended "$pid"
   fi
 }
@@ -345,11 +397,13 @@ has_ended() { ! kill -0 "$1" 2>/dev/null; }
 
 status() {
   if ! [[ -e $home ]]; then
-    echo "there is no $home (expected: an installation by hosts.sh up)" >&2
+    echo "there is no $home (expected: an installation by hosts.sh setup)" >&2
     return 2
   fi
   as_muster status --timeout 30s
 }
+
+find_inventory() { if [[ -e $inventory ]]; then echo inventory; fi; }
 
 # Prints "serves NODE" for each node that serves, the leader last. Fails if this host cannot ask them.
 serving() {
@@ -385,6 +439,12 @@ admit_keepers() {
     as_muster access grant keeper keeper --timeout 60s >/dev/null
     as_muster access certificate keeper keeper --timeout 60s >/dev/null
   fi
+}
+
+# Runs a command of "muster tour" as the operator. usage: as_operator ENDPOINT,... COMMAND ARGUMENT...
+as_operator() {
+  become_operator
+  as_muster tour "${@:2}" --endpoints "$1"
 }
 
 # Changes the members of the cluster with a command of "muster members". Uses the members in "peers" of this host,

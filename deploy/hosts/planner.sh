@@ -69,7 +69,7 @@ collect_facts() {
   if [[ -n $backup ]]; then checksum=$(cksum <"$backup"); fi
   printf '%s\n' "command ${renewal:-$command}" "hosts ${hosts[*]}" "lost $lost" "new $new" "backup $checksum" \
     "cluster $cluster" "insecure $insecure" "at-once $at_once" "dry-run $dry_run" "release $release" "build $build" \
-    "seconds $start" | record request -
+    "services ${services[*]}" "backups ${backups[*]}" "start-empty $start_empty" "seconds $start" | record request -
 }
 
 # Writes the plan for the facts to $work/plan. If this machine cannot run the planner, as without a JDK, a host does.

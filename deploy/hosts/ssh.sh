@@ -6,8 +6,8 @@
 read -r -a ssh_options <<<"${MUSTER_SSH_OPTIONS:-}"
 # The name of the release that is installed. Empty for commands that install none.
 release=''
-# Lines for the settings of new nodes.
-further_settings=''
+# Lines for the settings and for the manifest of new nodes.
+further_settings='' further_keys=''
 
 # Runs a function on a host. The function reads the standard input of this call.
 on() {
@@ -18,7 +18,7 @@ on() {
   ssh "${ssh_options[@]}" -o BatchMode=yes -o ConnectTimeout=30 -o ServerAliveInterval=10 -- "$host" 'exec sh -c '\''
     if [ "$(id -u)" = 0 ]; then exec bash -s -- $SSH_CONNECTION; else exec sudo -n bash -s -- $SSH_CONNECTION; fi'\' \
     < <(
-      printf 'release=%q further_settings=%q\n' "$release" "$further_settings"
+      printf 'release=%q further_settings=%q further_keys=%q\n' "$release" "$further_settings" "$further_keys"
       cat -- "$here"/hosts/pem.sh "$here"/hosts/on-host*.sh
       printf '%q ' "$@"
       echo '; exit'

@@ -7,6 +7,8 @@
 # The hosts that answer, with the node and the HOST:PORT of each; all of these endpoints, with commas between them.
 seated=() answering=''
 declare -A node endpoint
+# The certificates of the keeper and of the backups of each host. Without an entry, the keeper has the shared one.
+declare -A keeper_of=() backup_of=()
 # "peers" of all nodes, each "NODE=HOST:PORT NAME".
 members=()
 # The name of the certificate with which this script uses the cluster, if it has one.
@@ -21,6 +23,8 @@ step_seat() {
 step_peers() { members=("$@"); }
 step_credential() { credential=$1; }
 step_settings() { further_settings=$(printf '%s\n' "$@"); }
+step_manifest_keys() { further_keys=$(printf '%s\n' "$@"); }
+step_identity() { keeper_of[${targets[0]}]=$1 backup_of[${targets[0]}]=${2:-}; }
 
 # ---- messages --------------------------------------------------------------------------------------------------------
 
@@ -71,12 +75,26 @@ step_ask_lost() {
   record_answers lost "${targets[@]}"
 }
 
+step_ask_services() {
+  together survey -- "${targets[@]}"
+  record_answers services "${targets[@]}"
+}
+
+step_ask_units() {
+  together check_units -- "${targets[@]}"
+  record_answers units "${targets[@]}"
+}
+
 # ---- release and network ---------------------------------------------------------------------------------------------
 
-step_install_release() {
+step_install_release() { install_release install_distribution "$@"; }
+step_install_programs() { install_release install_programs "$@"; }
+
+# usage: install_release FUNCTION NEEDY_HOST...
+install_release() {
   local host problems=()
-  needy=("$@")
-  input=pack together install_distribution -- "${targets[@]}"
+  needy=("${@:2}")
+  input=pack together "$1" -- "${targets[@]}"
   for host in "${failed[@]}"; do problems+=("$host: $release cannot be installed: $(errors_of "$host")"); done
   refuse "${problems[@]}"
   if [[ ${MUSTER_AOT_CACHE:-on} == on ]]; then create_caches; fi
@@ -145,6 +163,18 @@ step_test_ports() {
   refuse "${problems[@]}"
 }
 
+step_test_client_ports() {
+  local host target reason problems=()
+  together reach "$@" -- "${targets[@]}"
+  for host in "${failed[@]}"; do problems+=("$host: its connections cannot be tested: $(errors_of "$host")"); done
+  for host in "${targets[@]}"; do
+    while read -r target reason; do
+      problems+=("$host: cannot connect to $target: $reason (expected: it reaches each node); check names and firewalls")
+    done <"$work/$host.out"
+  done
+  refuse "${problems[@]}"
+}
+
 # Only warns, because the cluster does not need these ports.
 step_test_http_ports() {
   local host target ports=() from
@@ -164,8 +194,10 @@ step_test_http_ports() {
 muster_tls() { "$distribution/bin/muster" tls "$1" --dir "$tls" "${@:2}" >/dev/null; }
 
 step_create_authority() {
+  local clients
+  mapfile -t clients < <(printf '%s\n' "${keeper_of[@]:-keeper}" "${backup_of[@]}" | grep . | sort -u)
   muster_tls init --nodes "$(printf '%s\n' "$@" | paste -s -d ,)"
-  muster_tls add keeper
+  muster_tls add "${clients[@]}"
 }
 
 # The folder appears only when it is complete. usage: step_replace_folder NODE,... FORMER_AUTHORITY...
@@ -187,14 +219,20 @@ step_add_authority() { muster_tls renew --authority; }
 step_drop_authority() { muster_tls renew --drop-old; }
 step_forget_authority() { rm -f -- "$tls/ca.pem.old"; }
 step_install_certificates() { input=certificates_of everywhere install_certificates -- "${targets[@]}"; }
+step_install_client_certificates() { input=client_certificates_of everywhere install_certificates -- "${targets[@]}"; }
 step_install_authorities() { input=authorities everywhere install_certificates -- "${targets[@]}"; }
 
 # Nodes read their certificates again for the first connection after 5 s.
 step_await_certificates() { sleep 6; }
 
-# Print archives: the certificates for a host, only those of the authorities, and the one that this script uses.
-certificates_of() {
-  tar -c -C "$tls" ca.pem "${node[$1]}.pem" "${node[$1]}-key.pem" keeper.pem keeper-key.pem
+# Print archives: the certificates for a host, those without the node's, only those of the authorities, and the one that
+# this script uses.
+certificates_of() { client_certificates_of "$1" "${node[$1]}.pem" "${node[$1]}-key.pem"; }
+client_certificates_of() {
+  local keeper=${keeper_of[$1]:-keeper} backup=${backup_of[$1]:-}
+  if [[ -z $credential ]]; then return; fi
+  tar -c -C "$tls" --transform "s/^$keeper/keeper/;s/^${backup:-backup}/backup/" ca.pem "${@:2}" \
+    "$keeper"{,-key}.pem ${backup:+"$backup.pem" "$backup-key.pem"}
 }
 authorities() { tar -c -C "$tls" ca.pem; }
 operator() {
@@ -244,6 +282,64 @@ step_stop() {
     report "$host"
     say "the node on $host is stopped; its data stays"
   fi
+}
+
+step_guard() { everywhere set_bootstrap off -- "${targets[@]}"; }
+step_allow_bootstrap() { everywhere allow_bootstrap -- "${targets[@]}"; }
+
+# ---- separate users --------------------------------------------------------------------------------------------------
+
+step_record() { everywhere write_inventory "$@" -- "${targets[@]}"; }
+
+step_separate() {
+  input=client_certificates_of everywhere separate "${credential:+tls}" -- "${targets[@]}"
+  report "${targets[@]}"
+}
+
+step_start_keeper() {
+  everywhere keep_services unless-running "$1" -- "${targets[@]}"
+  report "${targets[@]}"
+}
+
+step_restart_keeper() {
+  everywhere keep_services always "$1" -- "${targets[@]}"
+  report "${targets[@]}"
+}
+
+step_await_keepers() { everywhere await_keeper "$timeout_seconds" -- "${targets[@]}"; }
+step_schedule_backups() { everywhere schedule_backups "$timeout_seconds" -- "${targets[@]}"; }
+step_restart_backups() { everywhere restart_backups -- "${targets[@]}"; }
+
+# The host loses its access anyway, so a failure is only reported.
+step_shut_down() {
+  local host=${targets[0]}
+  together shut_down -- "$host"
+  if has_failed "$host"; then
+    say "$host: its services are not stopped: $(errors_of "$host")"
+  else
+    say "the services on $host are drained and stopped; their files stay"
+  fi
+}
+
+step_admit() { change_access "the hosts have no access to the registry yet" admit "$@"; }
+step_dismiss() { change_access "the removed host still has access to the registry" dismiss "$@"; }
+step_retire_keeper() { change_access "the shared certificate of the keepers is not revoked" retire-keeper; }
+
+step_revoke_tokens() {
+  local host tokens=()
+  everywhere print_exposed_tokens -- "${targets[@]}"
+  for host in "${targets[@]}"; do mapfile -t -O "${#tokens[@]}" tokens <"$work/$host.out"; done
+  if ((${#tokens[@]} > 0)); then
+    on "$1" revoke_tokens "$answering" "${tokens[@]}" < <(operator) >&2 ||
+      code=5 fail "tokens that services could read are still valid; when the cause is removed, run this command again"
+  fi
+  everywhere forget_exposed_tokens -- "${targets[@]}"
+}
+
+# usage: change_access CONSEQUENCE_OF_A_FAILURE COMMAND ARGUMENT...
+change_access() {
+  on "${targets[0]}" as_operator "$answering" "${@:2}" < <(operator) >&2 ||
+    code=5 fail "$1; when the cause is removed, run this command again"
 }
 
 # ---- cluster ---------------------------------------------------------------------------------------------------------

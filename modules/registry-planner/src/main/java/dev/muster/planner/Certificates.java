@@ -4,19 +4,20 @@ package dev.muster.planner;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Decides whether the folder belongs to a cluster with TLS, and which certificates to issue. For one plan. */
 final class Certificates {
-    private static final String EXPECTED = "(expected: the folder that \"hosts.sh up\" created for this cluster)";
+    private static final String EXPECTED = "(expected: the folder that hosts.sh created for this cluster)";
 
     private final Request request;
     private final Folder folder;
     private final Cluster cluster;
+    private final Layout layout;
     private final PlanBuilder plan;
 
-    Certificates(Input input, Cluster cluster, PlanBuilder plan) {
+    Certificates(Input input, Cluster cluster, Layout layout, PlanBuilder plan) {
+        this.layout = layout;
         this.request = input.request();
         this.folder = input.folder();
         this.cluster = cluster;
@@ -46,8 +47,12 @@ final class Certificates {
         return issues() ? Folder.OPERATOR : folder.credential().orElseThrow();
     }
 
-    /** Creates the authority if there is none, and the certificates that are missing. */
-    void issue() {
+    /**
+     * Creates the authority if there is none, and the certificates that are missing.
+     *
+     * @param clients those of keepers and backups
+     */
+    void issue(List<String> clients) {
         if (folder.trusted().isEmpty()) {
             plan.add(StepKind.CREATE_AUTHORITY, owners(cluster.seats()));
             plan.done(folder.path()
@@ -63,7 +68,7 @@ final class Certificates {
                 .filter(seat -> outdated.contains(seat)
                         || !folder.hasCertificate(seat.member().node()))
                 .toList()));
-        Stream.of(Folder.OPERATOR, Folder.KEEPER)
+        Stream.concat(Stream.of(Folder.OPERATOR), clients.stream())
                 .filter(name -> !folder.hasCertificate(name))
                 .forEach(missing::add);
         if (!missing.isEmpty()) {
@@ -79,8 +84,11 @@ final class Certificates {
                 .toList();
     }
 
-    private boolean issues() {
-        return request.command().renews() || !cluster.survey().fresh().isEmpty();
+    /** Whether the command needs the whole folder. */
+    boolean issues() {
+        return request.command().renews()
+                || layout.issuesCertificates()
+                || !cluster.survey().fresh().isEmpty();
     }
 
     /** A restore may use new machines, and a repeated "up" may list the hosts in another order. */
@@ -120,7 +128,8 @@ final class Certificates {
 
     /** Whether the folder has all certificates that a new cluster needs. */
     private boolean isPrepared() {
-        return folder.hasCertificate(Folder.OPERATOR)
+        return layout instanceof SharedLayout
+                && folder.hasCertificate(Folder.OPERATOR)
                 && folder.hasCertificate(Folder.KEEPER)
                 && cluster.seats().stream()
                         .allMatch(seat ->
@@ -163,8 +172,6 @@ final class Certificates {
 
     /** Returns a command for all hosts that the cluster has now. */
     String renew(String option) {
-        Stream<String> hosts =
-                Stream.concat(request.hosts().stream().filter(host -> !request.adds(host)), request.lost().stream());
-        return "hosts.sh renew " + option + hosts.collect(Collectors.joining(" "));
+        return "hosts.sh renew " + option + request.presentHosts();
     }
 }

@@ -3,11 +3,15 @@ package dev.muster.planner;
 
 /** The commands of hosts.sh that need a plan. */
 enum Command {
+    SETUP,
     UP,
+    STATUS,
     RESTART,
     ADD,
     REMOVE,
     REPLACE,
+    /** {@code add}, {@code remove} or {@code replace} for hosts that run only services. */
+    SERVICES,
     RENEW,
     /** {@code renew --authority}. */
     AUTHORITY,
@@ -20,5 +24,15 @@ enum Command {
 
     boolean changesMembers() {
         return this == ADD || this == REMOVE || this == REPLACE;
+    }
+
+    /** Whether it starts all nodes, and creates the cluster if there is none. */
+    boolean bringsUp() {
+        return this == SETUP || this == UP;
+    }
+
+    /** Whether it installs hosts. */
+    boolean installs() {
+        return bringsUp() || changesMembers() || this == SERVICES;
     }
 }

@@ -57,17 +57,27 @@ record Folder(
     /** Only nodes have hosts in their certificates. A damaged file has none; the command that uses it reports it. */
     private static List<String> hostsIn(String base64) {
         try {
-            X509Certificate certificate = (X509Certificate) CertificateFactory.getInstance("X.509")
-                    .generateCertificate(
-                            new ByteArrayInputStream(Base64.getDecoder().decode(base64)));
-            Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+            Optional<X509Certificate> certificate = decode(base64);
+            Collection<List<?>> names =
+                    certificate.isPresent() ? certificate.get().getSubjectAlternativeNames() : null;
             return Stream.ofNullable(names)
                     .flatMap(Collection::stream)
                     .filter(name -> name.get(0) instanceof Integer kind && DNS_NAME_OR_ADDRESS.contains(kind))
                     .map(name -> String.valueOf(name.get(1)))
                     .toList();
-        } catch (CertificateException | IllegalArgumentException e) {
+        } catch (CertificateException e) {
             return List.of();
+        }
+    }
+
+    /** Returns nothing for a damaged certificate. */
+    static Optional<X509Certificate> decode(String base64) {
+        try {
+            return Optional.of((X509Certificate) CertificateFactory.getInstance("X.509")
+                    .generateCertificate(
+                            new ByteArrayInputStream(Base64.getDecoder().decode(base64))));
+        } catch (CertificateException | IllegalArgumentException e) {
+            return Optional.empty();
         }
     }
 

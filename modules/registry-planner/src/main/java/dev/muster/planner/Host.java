@@ -99,6 +99,30 @@ record Host(String destination, Facts facts) {
         return facts.has("packaged");
     }
 
+    /** Whether its change to separate users has at least begun. */
+    boolean hasOwnUsers() {
+        return facts.has("layout");
+    }
+
+    /** Whether keeper, node, backups and services have separate users. */
+    boolean isSeparate() {
+        return facts.text("layout").equals("separate");
+    }
+
+    boolean isConverting() {
+        return hasOwnUsers() && !isSeparate();
+    }
+
+    /** Whether a keeper runs. */
+    boolean hasKeeper() {
+        return facts.has("keeper");
+    }
+
+    /** Whether its node refuses to start an empty cluster. */
+    boolean isGuarded() {
+        return facts.text("bootstrap").equals("off");
+    }
+
     /** Whether the settings of this host name the node of another one, now or before their last change. */
     boolean knows(Host other) {
         Predicate<PeerEntry> isOther = member -> member.name().equals(other.name())

@@ -36,6 +36,10 @@ record Input(Request request, Folder folder, Map<Topic, Map<String, Facts>> answ
                         .collect(Collectors.toMap(topic -> topic, topic -> about.apply(HostStep.word(topic)))));
     }
 
+    Input with(Request other) {
+        return new Input(other, folder, answers);
+    }
+
     /** Returns the answers by host; none if the script has not asked yet. */
     Map<String, Facts> about(Topic topic) {
         return answers.getOrDefault(topic, Map.of());

@@ -14,9 +14,11 @@ final class MemberChange {
     private final Folder folder;
     private final Cluster cluster;
     private final Security security;
+    private final Layout layout;
     private final PlanBuilder plan;
 
-    MemberChange(Input input, Cluster cluster, Security security, PlanBuilder plan) {
+    MemberChange(Input input, Cluster cluster, Security security, Layout layout, PlanBuilder plan) {
+        this.layout = layout;
         this.request = input.request();
         this.folder = input.folder();
         this.cluster = cluster;
@@ -25,7 +27,7 @@ final class MemberChange {
     }
 
     void validate() {
-        if (!request.command().changesMembers()) {
+        if (!request.command().changesMembers() && request.command() != Command.SERVICES) {
             return;
         }
         for (Host host : cluster.hosts(seat -> !seat.host().hasNode() && !isNew(seat))) {
@@ -49,30 +51,47 @@ final class MemberChange {
             plan.done("members: " + String.join(" ", words));
             plan.on(hosts.subList(0, 1), StepKind.CHANGE_MEMBERS, words.toArray(String[]::new));
         }
+        layout.recordRemoval();
         plan.on(hosts, StepKind.CONFIGURE);
         plan.on(hosts, StepKind.AWAIT);
         if (cluster.isComplete()) {
             plan.on(cluster.hosts(seat -> isNew(seat) || !seat.host().mark().isEmpty()), StepKind.UNMARK);
         }
-        request.lost().ifPresent(this::stop);
+        layout.finishChange(request.lost().flatMap(this::stop));
+    }
+
+    /** Adds or removes hosts for services. */
+    void changeServiceHosts() {
+        layout.recordRemoval();
+        layout.finishChange(request.lost()
+                .flatMap(lost -> survey(lost, "stop its services: muster keeper shutdown"))
+                .filter(host -> !host.hasNode() && (security != Security.TLS || folder.isKnownTo(host))));
     }
 
     private boolean isNew(Cluster.Seat seat) {
         return request.adds(seat.host().destination());
     }
 
+    /** Stops the node on the lost host, and returns the host if it has done that. */
+    private Optional<Host> stop(String lost) {
+        Optional<Host> host = survey(lost, "stop its node: hosts.sh down " + lost);
+        Optional<Host> left = host.filter(this::hasLeft);
+        plan.on(left.stream().toList(), StepKind.STOP);
+        if (host.isPresent() && left.isEmpty()) {
+            plan.say("nothing is stopped on " + lost + ", because it has no node that was a member of this cluster");
+        }
+        return left;
+    }
+
     /** The lost host is asked last, because it usually keeps ssh waiting. */
-    private void stop(String lost) {
+    private Optional<Host> survey(String lost, String advice) {
         Facts facts = plan.ask(Topic.LOST, new HostStep(StepKind.ASK_LOST, List.of(lost), List.of()))
                 .getOrDefault(lost, Facts.NONE);
         Optional<Host> host = Host.of(lost, facts);
         if (host.isEmpty()) {
-            plan.say(lost + " does not answer. If it ever comes back, stop its node: hosts.sh down " + lost);
-        } else if (hasLeft(host.get())) {
-            plan.on(List.of(host.get()), StepKind.STOP);
-        } else {
-            plan.say("nothing is stopped on " + lost + ", because it has no node that was a member of this cluster");
+            plan.say(lost + " does not answer. If it ever comes back, " + advice);
         }
+        return host;
     }
 
     /** Whether the node of a host was a member of this cluster, and is none any more. After an interrupted run its name is unknown. */

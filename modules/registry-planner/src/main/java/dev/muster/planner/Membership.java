@@ -74,9 +74,9 @@ final class Membership {
     }
 
     private Cluster founded() {
-        if (request.command() != Command.UP) {
+        if (!request.command().bringsUp()) {
             throw plan.refuse("there is no node on " + PlanBuilder.names(survey.hosts())
-                    + " (expected: the hosts of a cluster); to" + " install a new cluster, run: hosts.sh up "
+                    + " (expected: the hosts of a cluster); to" + " install a new cluster, run: hosts.sh setup "
                     + PlanBuilder.names(survey.hosts()));
         }
         List<Cluster.Seat> seats = new ArrayList<>();
@@ -91,7 +91,9 @@ final class Membership {
 
     private Cluster existing(Host witness) {
         Peers before = witness.peers();
-        Optional<PeerEntry> leaving = request.lost().flatMap(lost -> leaving(lost, before));
+        Optional<PeerEntry> leaving = request.lost()
+                .filter(lost -> request.command().changesMembers())
+                .flatMap(lost -> leaving(lost, before));
         Peers remaining = leaving.map(before::without).orElse(before);
         Peers known = newHost().map(host -> withNew(host, remaining, before)).orElse(remaining);
 
@@ -185,7 +187,7 @@ final class Membership {
             return new Cluster.Seat(host, new PeerEntry(known.node(), known.endpoint(), host.name()), Optional.empty());
         }
         String endpoint = survey.endpointOf(host, known.port());
-        if (request.command() == Command.UP) {
+        if (request.command().bringsUp()) {
             plan.problem(host + ": \"peers\" has " + known.endpoint()
                     + ", which does not lead to this host any more (expected: " + endpoint
                     + "); to change \"peers\" on all hosts, run: hosts.sh restart "

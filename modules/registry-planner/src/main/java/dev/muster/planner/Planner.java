@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.planner;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -16,32 +15,63 @@ final class Planner {
     private final PlanBuilder plan;
     private final Cluster cluster;
     private final Security security;
+    private final Layout layout;
     private final Certificates certificates;
 
     private Planner(Input input, PlanBuilder plan) {
         this.input = input;
         this.request = input.request();
         this.plan = plan;
-        this.cluster = new Membership(input, Survey.of(input, plan), plan).decide();
+        Survey survey = Survey.of(input);
+        Inventory inventory = Inventory.of(request, survey);
+        boolean isSeparate = SeparateLayout.isUsed(request, survey);
+        Map<String, Facts> answers = isSeparate ? ServiceHosts.ask(request, inventory, survey, plan) : Map.of();
+        survey.validate(request, plan);
+        this.cluster = new Membership(input, survey, plan).decide();
         this.security = Security.decide(request, cluster, plan);
-        this.certificates = new Certificates(input, cluster, plan);
+        this.layout = isSeparate
+                ? new SeparateLayout(
+                        input,
+                        cluster,
+                        inventory,
+                        ServiceHosts.of(input, answers, inventory, survey, plan),
+                        security,
+                        plan)
+                : new SharedLayout(request, cluster, security, plan);
+        this.certificates = new Certificates(input, cluster, layout, plan);
     }
 
     /** Returns the steps up to the end of the command, or up to the next question for the hosts. */
     static List<HostStep> plan(Input input) {
         PlanBuilder plan = new PlanBuilder(input);
         try {
-            new Planner(input, plan).run();
+            if (input.request().command() == Command.STATUS) {
+                Status.report(input, plan);
+            } else {
+                new Planner(withRoleOfLostHost(input), plan).run();
+            }
             return plan.steps();
         } catch (PlanBuilder.End early) {
             return plan.steps();
         }
     }
 
+    /** Only the cluster knows whether the host that leaves has a node. */
+    private static Input withRoleOfLostHost(Input input) {
+        Request request = input.request();
+        Survey survey = Survey.of(input);
+        if (request.lost()
+                .filter(lost -> ServiceHosts.includes(lost, Inventory.of(request, survey), survey))
+                .isEmpty()) {
+            return input;
+        }
+        return input.with(request.ofServiceHost());
+    }
+
     private void run() {
         Restarts restarts = new Restarts(input, cluster, plan);
-        Renewal renewal = new Renewal(input, cluster, certificates, restarts, plan);
-        MemberChange change = new MemberChange(input, cluster, security, plan);
+        Renewal renewal = new Renewal(input, cluster, certificates, layout, restarts, plan);
+        MemberChange change = new MemberChange(input, cluster, security, layout, plan);
         RestoreRules.validate(request, cluster, plan);
         if (security == Security.TLS) {
             certificates.validate();
@@ -49,15 +79,17 @@ final class Planner {
         validateName();
         renewal.validate(security);
         change.validate();
-        restarts.validate();
+        layout.validate();
+        restarts.validate(layout.restartsNodes());
         plan.stopAtProblems();
 
         describeCluster();
         switch (request.command()) {
-            case UP -> up();
+            case SETUP, UP -> up(restarts);
             case RESTART -> {
                 prepare();
                 restarts.restartAll();
+                layout.finishRestart();
                 reportReleases();
                 plan.done(cluster.hosts().size() + " nodes serve");
             }
@@ -66,32 +98,43 @@ final class Planner {
                 change.change();
                 plan.done(cluster.hosts().size() + " nodes serve");
             }
+            case SERVICES -> {
+                prepare();
+                change.changeServiceHosts();
+                plan.done("hosts for services: " + layout.services().hosts().size());
+            }
             case RENEW -> renewal.renewCertificates();
             case AUTHORITY -> renewal.addAuthority();
             case DROP_OLD -> {
-                installRelease();
+                layout.installRelease();
                 renewal.dropAuthority();
             }
+            case STATUS -> throw new IllegalStateException("the status needs no validation of the cluster");
         }
-        if (!cluster.isComplete()) {
+        List<String> leftOut = Stream.of(
+                        cluster.survey().absent(), layout.services().leftOut())
+                .flatMap(hosts -> hosts.keySet().stream())
+                .toList();
+        if (!leftOut.isEmpty()) {
             throw plan.fail(
                     PlanBuilder.INCOMPLETE,
-                    "left out: " + String.join(" ", cluster.survey().absent().keySet())
+                    "left out: " + String.join(" ", leftOut)
                             + ". Run this command again when they answer, or take them out with \"hosts.sh replace\" or \"hosts.sh remove\"");
         }
     }
 
-    private void up() {
+    private void up(Restarts restarts) {
         List<Host> hosts = cluster.hosts();
-        prepare();
+        List<Host> startable = prepare();
         request.backup().ifPresent(backup -> plan.on(hosts, StepKind.RESTORE, RestoreRules.mark(backup)));
-        plan.on(hosts, StepKind.CONFIGURE);
-        plan.on(hosts, StepKind.START);
+        plan.on(startable, StepKind.CONFIGURE);
+        if (request.startEmpty() && RestoreRules.hasLostAllData(cluster)) {
+            plan.on(hosts, StepKind.ALLOW_BOOTSTRAP);
+        }
+        plan.on(startable, StepKind.START);
         // With TLS that was set up by hand, the script may have no permission to register an instance.
         plan.on(hosts, security == Security.BY_HAND ? StepKind.AWAIT : StepKind.CHECK);
-        if (security == Security.TLS) {
-            plan.on(hosts.subList(0, 1), StepKind.ADMIT_KEEPERS);
-        }
+        layout.finishInstallation(restarts);
         plan.on(cluster.hosts(seat -> !seat.host().facts().has("http")), StepKind.TEST_HTTP_PORTS);
         if (cluster.isComplete()) {
             plan.on(
@@ -121,13 +164,7 @@ final class Planner {
         if (security == Security.TLS) {
             plan.add(StepKind.CREDENTIAL, List.of(certificates.credential()));
         }
-        // A node with another name is refused, and one without "standby" does not notice a takeover.
-        List<String> settings = new ArrayList<>();
-        request.clusterName().or(() -> setting("cluster")).ifPresent(name -> settings.add("cluster: " + name));
-        setting("standby")
-                .ifPresent(addresses -> settings.add(Stream.of(addresses.split(" +", -1))
-                        .collect(Collectors.joining("\", \"", "standby: [\"", "\"]"))));
-        plan.add(StepKind.SETTINGS, settings);
+        InheritedSettings.announce(request, cluster, plan);
         if (request.dryRun()) {
             cluster.peers()
                     .members()
@@ -135,12 +172,6 @@ final class Planner {
                             StepKind.PRINT,
                             List.of("member " + member.node() + " on " + member.name() + " at " + member.endpoint())));
         }
-    }
-
-    private Optional<String> setting(String key) {
-        return cluster.survey().installed().stream()
-                .flatMap(host -> host.facts().find(key).stream())
-                .findFirst();
     }
 
     private void validateName() {
@@ -154,37 +185,40 @@ final class Planner {
         }
     }
 
-    /** Installs files and tests the network. Starts nothing. */
-    private void prepare() {
-        installRelease();
+    /** Installs files and tests the network. Starts no node, and returns the hosts on which nodes may be started. */
+    private List<Host> prepare() {
+        layout.installRelease();
+        List<String> clients = layout.announceCertificates();
         // After a change of the address, a running node still listens at the old one.
         plan.on(cluster.hosts(seat -> seat.hasMoved() || seat.host().state() == Host.State.NONE), StepKind.LISTEN);
         // The ports of a node that starts were tested before; they need not be open yet.
+        List<Host> open = cluster.hosts(seat -> seat.hasMoved() || seat.host().state() != Host.State.STARTING);
         plan.on(
-                cluster.hosts(seat -> seat.hasMoved() || seat.host().state() != Host.State.STARTING),
-                StepKind.TEST_PORTS,
-                Integer.toString(cluster.port()));
-        if (security == Security.TLS && !cluster.survey().fresh().isEmpty()) {
-            certificates.issue();
+                layout.services().hosts().stream()
+                        .filter(host -> request.services().contains(host.destination()))
+                        .toList(),
+                StepKind.TEST_CLIENT_PORTS,
+                open.stream().map(host -> cluster.memberOn(host).endpoint()).toArray(String[]::new));
+        plan.on(open, StepKind.TEST_PORTS, Integer.toString(cluster.port()));
+        boolean hasTls = security == Security.TLS;
+        if (hasTls
+                && (certificates.issues()
+                        || (layout instanceof SeparateLayout && input.folder().canIssue()))) {
+            certificates.issue(clients);
+        }
+        List<Host> startable = layout.prepareHosts();
+        if (hasTls) {
             plan.on(cluster.survey().fresh(), StepKind.INSTALL_CERTIFICATES);
         }
-    }
-
-    private void installRelease() {
-        plan.on(
-                cluster.hosts(),
-                StepKind.INSTALL_RELEASE,
-                cluster.hosts().stream()
-                        .filter(host -> !host.hasPackage() && !host.facts().has("build"))
-                        .map(Host::destination)
-                        .toArray(String[]::new));
+        return startable;
     }
 
     /** Names the hosts that use another release. Only "restart" changes that of a node, and nothing replaces a package. */
     private void reportReleases() {
         String release = request.release();
         String restart = "hosts.sh restart " + String.join(" ", request.hosts());
-        for (Host host : cluster.hosts()) {
+        for (Host host : Stream.concat(cluster.hosts().stream(), layout.services().hosts().stream())
+                .toList()) {
             String used = host.facts().find("uses").orElse(release);
             if (used.equals(release)) {
                 continue;
@@ -192,9 +226,15 @@ final class Planner {
             if (host.hasPackage()) {
                 plan.say(host + " has the package of " + used + "; to change to " + release
                         + ", install that package, and then run: " + restart);
-            } else if (request.command() == Command.UP && host.hasNode()) {
+            } else if (request.command().bringsUp() && keepsRelease(host)) {
                 plan.say(host + " has " + used + "; to change to " + release + ", run: " + restart);
             }
         }
+    }
+
+    /** A new node and a conversion bring the release of the script. */
+    private boolean keepsRelease(Host host) {
+        return (host.hasNode() || !cluster.hosts().contains(host))
+                && (host.isSeparate() || request.command() == Command.UP);
     }
 }

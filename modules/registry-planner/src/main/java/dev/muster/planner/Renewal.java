@@ -16,10 +16,18 @@ final class Renewal {
     private final Folder folder;
     private final Cluster cluster;
     private final Certificates certificates;
+    private final Layout layout;
     private final Restarts restarts;
     private final PlanBuilder plan;
 
-    Renewal(Input input, Cluster cluster, Certificates certificates, Restarts restarts, PlanBuilder plan) {
+    Renewal(
+            Input input,
+            Cluster cluster,
+            Certificates certificates,
+            Layout layout,
+            Restarts restarts,
+            PlanBuilder plan) {
+        this.layout = layout;
         this.command = input.request().command();
         this.folder = input.folder();
         this.cluster = cluster;
@@ -47,14 +55,16 @@ final class Renewal {
     }
 
     void renewCertificates() {
-        certificates.issue();
+        certificates.issue(layout.announceCertificates());
         plan.add(StepKind.RENEW, List.of());
-        plan.on(cluster.hosts(), StepKind.INSTALL_CERTIFICATES);
-        plan.done("the certificates of " + cluster.hosts().size() + " hosts are renewed");
+        install();
+        plan.done("the certificates of "
+                + (cluster.hosts().size() + layout.services().hosts().size()) + " hosts are renewed");
     }
 
     /** The nodes keep their certificates until the old authority is dropped, because clients need the new ca.pem for new ones. */
     void addAuthority() {
+        List<String> clients = layout.announceCertificates();
         if (folder.trusted().isEmpty()) {
             Stream<String> authorities = cluster.survey().installed().stream()
                     .flatMap(host -> host.authorities().stream())
@@ -70,7 +80,7 @@ final class Renewal {
                     + " add NAME");
         } else {
             plan.add(StepKind.ADD_AUTHORITY, List.of());
-            certificates.issue();
+            certificates.issue(clients);
         }
         trust();
         plan.done("the nodes trust a new authority besides the old one. Copy ca.pem and the new certificates from "
@@ -79,8 +89,8 @@ final class Renewal {
 
     /** Gives the nodes certificates of the new authority, makes them trust only that one, and ends all older connections. */
     void dropAuthority() {
-        certificates.issue();
-        plan.on(cluster.hosts(), StepKind.INSTALL_CERTIFICATES);
+        certificates.issue(layout.announceCertificates());
+        install();
         plan.add(StepKind.AWAIT_CERTIFICATES, List.of());
         plan.on(cluster.hosts(), StepKind.AWAIT);
         if (folder.isReplacing()) {
@@ -89,14 +99,21 @@ final class Renewal {
         }
         restarts.restartNodes();
         // Hosts that did not answer still have certificates of the old authority, by which the script recognizes them.
-        if (cluster.isComplete()) {
+        if (cluster.isComplete() && layout.services().leftOut().isEmpty()) {
             plan.add(StepKind.FORGET_AUTHORITY, List.of());
         }
         plan.done("the nodes trust only the new authority. Copy " + folder.path() + "/ca.pem to all clients");
     }
 
+    /** The nodes come first, so that a host for services that fails cannot keep their certificates old. */
+    private void install() {
+        plan.on(cluster.hosts(), StepKind.INSTALL_CERTIFICATES);
+        plan.on(layout.services().hosts(), StepKind.INSTALL_CLIENT_CERTIFICATES);
+    }
+
     private void trust() {
         plan.on(cluster.hosts(), StepKind.INSTALL_AUTHORITIES);
+        plan.on(layout.services().hosts(), StepKind.INSTALL_AUTHORITIES);
         plan.add(StepKind.AWAIT_CERTIFICATES, List.of());
     }
 }

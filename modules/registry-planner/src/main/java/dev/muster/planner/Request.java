@@ -4,6 +4,8 @@ package dev.muster.planner;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A command line, which the script has validated. Immutable.
@@ -11,6 +13,8 @@ import java.util.Optional;
  * @param hosts the hosts of the cluster after the command, as destinations for ssh; a new one is the last
  * @param lost the host that leaves
  * @param added the host that joins
+ * @param services hosts that run only services, besides those that the cluster remembers
+ * @param backups hosts for the daily backups
  * @param backup the checksum of the backup to restore
  * @param clusterName the name for a new cluster
  * @param release the name of the distribution, such as {@code muster-0.4.0}
@@ -22,29 +26,70 @@ record Request(
         List<String> hosts,
         Optional<String> lost,
         Optional<String> added,
+        List<String> services,
+        List<String> backups,
         Optional<String> backup,
         Optional<String> clusterName,
         boolean insecure,
         boolean atOnce,
+        boolean startEmpty,
         boolean dryRun,
         String release,
         String build,
         long surveySeconds) {
 
     static Request of(Facts facts) {
+        Command command =
+                Command.valueOf(facts.text("command").toUpperCase(Locale.ROOT).replace('-', '_'));
         return new Request(
-                Command.valueOf(facts.text("command").toUpperCase(Locale.ROOT).replace('-', '_')),
+                command == Command.ADD && facts.find("services").isPresent() ? Command.SERVICES : command,
                 facts.words("hosts"),
                 facts.find("lost"),
                 facts.find("new"),
+                facts.words("services"),
+                facts.words("backups"),
                 facts.find("backup"),
                 facts.find("cluster"),
                 facts.find("insecure").isPresent(),
                 facts.find("at-once").isPresent(),
+                facts.find("start-empty").isPresent(),
                 facts.find("dry-run").isPresent(),
                 facts.text("release"),
                 facts.text("build"),
                 facts.find("seconds").map(Long::parseLong).orElse(0L));
+    }
+
+    /** Returns this removal or replacement as one of a host for services. */
+    Request ofServiceHost() {
+        return new Request(
+                Command.SERVICES,
+                hosts.stream().filter(host -> !adds(host)).toList(),
+                lost,
+                Optional.empty(),
+                added.stream().toList(),
+                backups,
+                backup,
+                clusterName,
+                insecure,
+                atOnce,
+                startEmpty,
+                dryRun,
+                release,
+                build,
+                surveySeconds);
+    }
+
+    /** Returns the hosts that have a node before the command. */
+    String presentHosts() {
+        return Stream.concat(
+                        hosts.stream().filter(host -> !adds(host)),
+                        lost.stream().filter(host -> command != Command.SERVICES))
+                .collect(Collectors.joining(" "));
+    }
+
+    /** Returns the command that converts or completes the cluster. */
+    String setup() {
+        return "hosts.sh setup " + presentHosts();
     }
 
     boolean adds(String destination) {

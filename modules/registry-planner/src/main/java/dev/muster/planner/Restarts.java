@@ -29,8 +29,10 @@ final class Restarts {
         this.plan = plan;
     }
 
-    void validate() {
-        boolean inTurn = request.command() == Command.DROP_OLD
+    /** {@code converts} says whether nodes restart for a change of their user. */
+    void validate(boolean converts) {
+        boolean inTurn = converts
+                || request.command() == Command.DROP_OLD
                 || (request.command() == Command.RESTART
                         && cluster.seats().stream().anyMatch(Restarts::isActive));
         if (inTurn && !request.atOnce()) {
@@ -82,6 +84,24 @@ final class Restarts {
             plan.on(cluster.hosts(), StepKind.AWAIT);
         } else {
             inTurn(order(), StepKind.RESTART_NODE);
+        }
+    }
+
+    /** Restarts these nodes with separate users. */
+    void convert(List<Host> hosts) {
+        if (hosts.isEmpty()) {
+            return;
+        }
+        if (request.atOnce()) {
+            together(hosts, StepKind.SEPARATE);
+            plan.on(cluster.hosts(), StepKind.AWAIT);
+        } else {
+            inTurn(
+                    order().stream()
+                            .filter(hosts::contains)
+                            .sorted(Comparator.comparing(host -> !host.isConverting()))
+                            .toList(),
+                    StepKind.SEPARATE);
         }
     }
 

@@ -24,11 +24,28 @@ final class RestoreRules {
                 cluster.hosts().stream().filter(host -> !host.hasBackup()).toList();
         if (request.backup().isPresent()) {
             validate(mark(request.backup().get()), cluster, plan);
+        } else if (request.command().bringsUp() && hasLostAllData(cluster) && !request.startEmpty()) {
+            plan.problem(
+                    "all nodes have lost their data (expected: the data of the cluster). To restore a backup, such as the newest one"
+                            + " in /var/backups/muster of a host, run: " + request.setup()
+                            + " --restore BACKUP. To start an empty cluster, which may"
+                            + " issue unique numbers again, run: " + request.setup() + " --start-empty");
+        } else if (request.startEmpty() && !cluster.isComplete()) {
+            plan.problem(
+                    String.join(" ", cluster.survey().absent().keySet())
+                            + " may still have the data of the cluster (expected: all hosts answer before an empty cluster starts)");
         } else if (cluster.isNew() && isWanted(request, cluster) && !without.isEmpty()) {
             plan.problem(PlanBuilder.names(without)
                     + ": no restored backup in /var/lib/muster, as on other hosts (expected: on all, or on"
                     + " none); add --restore BACKUP");
         }
+    }
+
+    /** Whether the nodes wait for a restore or an explicit order. */
+    static boolean hasLostAllData(Cluster cluster) {
+        return cluster.isComplete()
+                && cluster.hosts().stream().allMatch(RestoreRules::isEmpty)
+                && cluster.hosts().stream().anyMatch(Host::isGuarded);
     }
 
     private static void validate(String mark, Cluster cluster, PlanBuilder plan) {

@@ -13,6 +13,10 @@ enum StepKind {
     CREDENTIAL,
     /** Names lines for the settings of new nodes. */
     SETTINGS,
+    /** Names lines for the manifest of new nodes. */
+    MANIFEST_KEYS,
+    /** Names the certificate of the keeper of a host, and that of its backups if it has any. */
+    IDENTITY,
     SAY,
     /** Prints a line of a dry run. */
     PRINT,
@@ -24,6 +28,10 @@ enum StepKind {
     ASK_ORDER,
     /** Asks about {@link Topic#LOST}. */
     ASK_LOST,
+    /** Asks about {@link Topic#SERVICES}. */
+    ASK_SERVICES,
+    /** Asks about {@link Topic#UNITS}. */
+    ASK_UNITS,
 
     /** Says what has been done. */
     DONE(""),
@@ -31,15 +39,18 @@ enum StepKind {
     SHOW_VARIABLES(""),
     /** Its arguments are the hosts that need the files. */
     INSTALL_RELEASE("install this release unless it is there, and test that it runs, on %1$s"),
-    /** Opens the ports of nodes that do not run, until the end of the next step. */
+    /** The same without the data folders of the shared user. */
+    INSTALL_PROGRAMS("install this release unless it is there, and test that it runs, on %1$s"),
+    /** Opens the ports of nodes that do not run, until the end of {@link #TEST_PORTS}. */
     LISTEN(""),
+    TEST_CLIENT_PORTS("test that %1$s reach %2$s"),
     TEST_PORTS("test that all hosts reach the ports of %1$s"),
     TEST_HTTP_PORTS("test that all hosts reach the HTTP port of %1$s"),
 
     CREATE_AUTHORITY("create a certificate authority, with certificates for the operator, the keepers and %2$s"),
     /** Its first argument is the list of nodes; the others are the authorities that they trust. */
     REPLACE_FOLDER("create the lost folder anew, with another certificate authority"),
-    DISCARD_CERTIFICATE("delete the certificate of %2$s from the folder, because it is that of another host"),
+    DISCARD_CERTIFICATE("delete the certificate of %2$s from the folder, because its host has left"),
     ISSUE("issue certificates for %2$s"),
     RENEW("replace all certificates in the folder"),
     ADD_AUTHORITY(
@@ -47,6 +58,7 @@ enum StepKind {
     DROP_AUTHORITY("remove the old authority from ca.pem in the folder"),
     FORGET_AUTHORITY("delete ca.pem.old from the folder"),
     INSTALL_CERTIFICATES("install the certificates of the authority, the node and the keeper on %1$s"),
+    INSTALL_CLIENT_CERTIFICATES("install the certificates of the authority, the keeper and the backups on %1$s"),
     INSTALL_AUTHORITIES("install ca.pem on %1$s"),
     AWAIT_CERTIFICATES("wait until the nodes have read the new files"),
 
@@ -61,6 +73,25 @@ enum StepKind {
     ADMIT_KEEPERS("give the keepers their role unless they have it"),
     CHANGE_MEMBERS("change the members: %2$s"),
     STOP("stop the node on %1$s"),
+    GUARD("forbid the start of an empty cluster on %1$s"),
+    ALLOW_BOOTSTRAP("stop the waiting node, and allow the start of an empty cluster, on %1$s"),
+
+    /** Its arguments are the lines of the {@link Inventory}. */
+    RECORD("note the hosts of the cluster on %1$s"),
+    SEPARATE(
+            "give keeper, node, backups and services separate users on %1$s; a node restarts, and services keep running"),
+    /** Its argument is the endpoints of the cluster. */
+    START_KEEPER("start the keeper unless it runs on %1$s"),
+    RESTART_KEEPER("change to this release, and restart the keeper on %1$s"),
+    AWAIT_KEEPERS("wait until the registry lists the keepers of %1$s"),
+    SHUT_DOWN("drain and stop the services on %1$s"),
+    SCHEDULE_BACKUPS("start daily backups unless they run, and wait for the first one, on %1$s"),
+    RESTART_BACKUPS("restart the backups on %1$s"),
+    ADMIT("give access to these certificates unless they have it: %2$s"),
+    DISMISS("end the access of %2$s"),
+    RETIRE_KEEPER("revoke the shared certificate of the keepers unless a host uses it"),
+    /** Its argument is the host that revokes them. */
+    REVOKE_TOKENS("revoke the tokens that services could read on %1$s"),
 
     /** Its arguments are the host to be restarted and its node; its hosts are those to ask. */
     REQUIRE_MAJORITY("go on only when the nodes on %1$s are a majority that serves"),

@@ -16,30 +16,40 @@ import java.util.Optional;
  */
 record Survey(List<Host> hosts, Map<String, String> absent) {
     private static final int CLOCK_LIMIT_SECONDS = 5;
+    private static final int MAX_NODES = 5;
 
-    /** Sorts the hosts, and reports what is wrong with each of them. */
-    static Survey of(Input input, PlanBuilder plan) {
-        Request request = input.request();
+    /** Sorts the hosts. */
+    static Survey of(Input input) {
         List<Host> hosts = new ArrayList<>();
         Map<String, String> absent = new LinkedHashMap<>();
-        for (String destination : request.hosts()) {
+        for (String destination : input.request().hosts()) {
             Facts facts = input.about(Topic.SURVEY).getOrDefault(destination, Facts.NONE);
             Host.of(destination, facts)
                     .ifPresentOrElse(hosts::add, () -> absent.put(destination, reason(destination, facts)));
         }
-        for (Host host : hosts) {
-            host.facts().all("problem").forEach(problem -> plan.problem(host + ": " + problem));
-            if (!host.facts().find("build").orElse(request.build()).equals(request.build())) {
-                plan.problem(host + ": /opt/" + request.release()
-                        + " is another build of this release (expected: the same, or"
-                        + " none); stop the node and rename that folder");
-            }
-        }
-        compareClocks(hosts, request.surveySeconds(), plan);
         return new Survey(hosts, absent);
     }
 
-    private static String reason(String destination, Facts facts) {
+    /** Reports what is wrong with each host. */
+    void validate(Request request, PlanBuilder plan) {
+        if (hosts.size() + absent.size() > MAX_NODES) {
+            plan.problem((hosts.size() + absent.size()) + " hosts with a node (expected: 1 to " + MAX_NODES + ")");
+        }
+        hosts.forEach(host -> problemsOf(host, request).forEach(problem -> plan.problem(host + ": " + problem)));
+        compareClocks(hosts, request.surveySeconds(), plan);
+    }
+
+    static List<String> problemsOf(Host host, Request request) {
+        List<String> problems = new ArrayList<>(host.facts().all("problem"));
+        if (!host.facts().find("build").orElse(request.build()).equals(request.build())) {
+            problems.add(
+                    "/opt/" + request.release()
+                            + " is another build of this release (expected: the same, or none); stop the node and rename that folder");
+        }
+        return problems;
+    }
+
+    static String reason(String destination, Facts facts) {
         String reason =
                 facts.has("error") ? String.join("\n", facts.all("error")).strip() : "its answer is incomplete";
         return reason.contains("Host key verification failed")
@@ -64,6 +74,13 @@ record Survey(List<Host> hosts, Map<String, String> absent) {
 
     List<Host> installed() {
         return hosts.stream().filter(Host::hasNode).toList();
+    }
+
+    /** Returns the hosts whose nodes were members before this command. */
+    List<Host> members(Request request) {
+        return installed().stream()
+                .filter(host -> !request.adds(host.destination()))
+                .toList();
     }
 
     List<Host> fresh() {

@@ -5,6 +5,10 @@ package dev.muster.planner;
 enum Topic {
     /** What {@code survey} of {@code on-host-facts.sh} prints. The script always begins with this. */
     SURVEY,
+    /** The same from the hosts for services. */
+    SERVICES,
+    /** What {@code check_units} of {@code on-host-users.sh} prints. */
+    UNITS,
     /** Each host names the nodes that it sees serving, as {@code serves}. */
     SERVING,
     /** The same from one host, with the leader last. */

@@ -18,16 +18,19 @@ final class Keys {
     final List<String> replaced = new ArrayList<>();
     final Map<String, List<String>> nodes = new TreeMap<>();
 
+    int renewals;
+
     Folder describe() {
         return new Folder("tls", Set.copyOf(files), List.copyOf(trusted), List.copyOf(replaced), new TreeMap<>(nodes));
     }
 
-    void create(String authority, List<String> owners) {
+    void create(String authority, List<String> owners, List<String> clients) {
         assertThat(files).as("the folder for a new authority").isEmpty();
         trusted.add(authority);
         issue(List.of("ca"));
         issue(owners);
-        issue(List.of("operator", "keeper"));
+        issue(List.of("operator"));
+        issue(clients);
     }
 
     void issue(List<String> owners) {

@@ -4,6 +4,7 @@ package dev.muster.planner;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 
 /** A simulated host. Its fields are what the functions of on-host*.sh read and write. */
 final class Machine {
@@ -28,6 +29,27 @@ final class Machine {
     List<String> authorities = List.of();
     /** The authority that has signed the certificate of its node. */
     String issuer = "";
+
+    /** Empty, "converting" or "separate". */
+    String layout = "";
+
+    List<String> inventory = List.of();
+    /** The names of its certificates: that of the keeper, and perhaps that of the backups. */
+    List<String> certificates = List.of();
+    /** The number of renewals that its certificates have had. */
+    int renewals;
+
+    boolean keeperRuns;
+    /** Whether a unit saves regular backups. */
+    boolean savesBackups;
+    /** Whether its node refuses to start an empty cluster. */
+    boolean guarded;
+    /** Whether it has tokens that services could read, and that are still valid. */
+    boolean exposed;
+    /** The endpoints of the keeper of a host for services. */
+    String endpoints = "";
+    /** What the check of its units prints. */
+    List<String> findings = List.of("checked yes");
 
     Host.State state = Host.State.NONE;
     /** Whether the node will open its ports soon. Otherwise one that is starting hangs. */
@@ -67,6 +89,19 @@ final class Machine {
         mark = "";
         tls = false;
         authorities = List.of();
+        layout = "";
+        inventory = List.of();
+        certificates = List.of();
+        keeperRuns = false;
+        savesBackups = false;
+        guarded = false;
+        exposed = false;
+    }
+
+    /** Deletes the data folder, and starts the node again. */
+    void loseData() {
+        data = 0;
+        boot();
     }
 
     Facts survey(Collection<Machine> all) {
@@ -90,6 +125,23 @@ final class Machine {
             facts.add("data /var/lib/muster");
         }
         facts.add("unfinished " + mark);
+        inventory.forEach(line -> facts.add("inventory " + line));
+        Map.of(
+                        "layout " + layout,
+                        !layout.isEmpty(),
+                        "keeper runs",
+                        keeperRuns,
+                        "backups /var/backups/muster",
+                        savesBackups,
+                        "bootstrap off",
+                        guarded,
+                        "exposed yes",
+                        exposed)
+                .forEach((fact, holds) -> {
+                    if (holds) {
+                        facts.add(fact);
+                    }
+                });
         facts.add("state " + HostStep.word(state));
         facts.addAll(claims);
         return new Facts(facts);

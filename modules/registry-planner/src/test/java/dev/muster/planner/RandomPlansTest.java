@@ -26,7 +26,7 @@ final class RandomPlansTest {
         forEachSeed(random -> {
             Site site = Site.empty();
             List<String> hosts = someHosts(site, random);
-            site.succeeds("up " + String.join(" ", hosts));
+            site.succeeds((random.nextBoolean() ? "up " : "setup ") + String.join(" ", hosts));
             site.meanwhile = () -> {
                 if (random.nextInt(8) == 0) {
                     site.settle();
@@ -34,7 +34,8 @@ final class RandomPlansTest {
             };
             for (int i = 0; i < COMMANDS; i++) {
                 disturb(site, random);
-                site.changesLeft = random.nextInt(4) == 0 ? random.nextInt(10) : Integer.MAX_VALUE;
+                site.changesLeft =
+                        random.nextInt(4) == 0 ? random.nextInt(1 << (2 + random.nextInt(5))) : Integer.MAX_VALUE;
                 List<String> members = members(site);
                 List<String> absent = members.stream()
                         .filter(host -> !site.host(host).error.isEmpty())
@@ -61,8 +62,9 @@ final class RandomPlansTest {
     void interruptedCommandCanBeRepeated() {
         forEachSeed(random -> {
             Site site = Site.empty();
-            String up =
-                    "up " + String.join(" ", someHosts(site, random)) + (random.nextBoolean() ? " --restore=1" : "");
+            String up = (random.nextBoolean() ? "up " : "setup ")
+                    + String.join(" ", someHosts(site, random))
+                    + (random.nextBoolean() ? " --restore=1" : "");
             complete(site, up, random);
             for (int i = 0; i < COMMANDS; i++) {
                 String command = command(site, members(site), random);
@@ -79,7 +81,7 @@ final class RandomPlansTest {
     @Test
     void dryRunChangesNothing() {
         forEachSeed(random -> {
-            Site site = Site.encrypted();
+            Site site = random.nextBoolean() ? Site.encrypted() : Site.separate();
             disturb(site, random);
             site.changesLeft = 0;
 
@@ -87,7 +89,8 @@ final class RandomPlansTest {
 
             assertThat(result.code()).isNotEqualTo(Site.INTERRUPTED);
             assertThat(result.steps())
-                    .allMatch(step -> step.matches("(?s)(seat|peers|credential|settings|say|print|fail|ask_\\w+) .*"));
+                    .allMatch(step ->
+                            step.matches("(?s)(seat|peers|credential|settings|identity|say|print|fail|ask_\\w+) .*"));
         });
     }
 
@@ -106,7 +109,7 @@ final class RandomPlansTest {
     private static void complete(Site site, String command, Random random) {
         int code = Site.INTERRUPTED;
         for (int attempt = 0; code == Site.INTERRUPTED; attempt++) {
-            site.changesLeft = attempt < 2 ? random.nextInt(16) : Integer.MAX_VALUE;
+            site.changesLeft = attempt < 2 ? random.nextInt(1 << (2 + random.nextInt(5))) : Integer.MAX_VALUE;
             Site.Result result = site.run(command);
             code = result.code();
             assertThat(code).as("%s, attempt %d: %s", command, attempt, result).isIn(0, Site.INTERRUPTED);
@@ -124,6 +127,12 @@ final class RandomPlansTest {
             assertThat(Peers.parse(host.peers).nodes()).isEqualTo(site.clusters.get(0));
             assertThat(host.authorities).isEqualTo(site.keys.trusted).contains(host.issuer);
             assertThat(host.mark).isEmpty();
+            assertThat(site.hasAccess(host))
+                    .as("the keeper of %s after %s", name, command)
+                    .isTrue();
+            assertThat(host.layout)
+                    .isEqualTo(site.host(members(site).get(0)).layout)
+                    .isIn("", "separate");
         }
     }
 
@@ -173,7 +182,19 @@ final class RandomPlansTest {
         List<String> spare = shuffled(site.machines.keySet(), random);
         spare.removeAll(hosts);
         List<String> commands = new ArrayList<>(List.of(
-                "up", "restart", "restart", "restart --at-once", "renew", "renew --authority", "renew --drop-old"));
+                "up",
+                "setup",
+                "setup --at-once",
+                "restart",
+                "restart",
+                "restart --at-once",
+                "renew",
+                "renew --authority",
+                "renew --drop-old"));
+        if (!spare.isEmpty()) {
+            String other = spare.get(spare.size() - 1);
+            commands.addAll(List.of("setup --services=" + other, "add --services=" + other, "remove " + other));
+        }
         if (hosts.size() < 5) {
             commands.addAll(Collections.nCopies(2, "add " + spare.get(0)));
         }

@@ -26,6 +26,9 @@ final class Site {
     /** The members of each cluster that was founded. Its number is the index plus one. */
     final List<Set<String>> clusters = new ArrayList<>();
 
+    /** The names of the certificates that have access. */
+    final Set<String> admitted = new TreeSet<>();
+
     Keys keys = new Keys();
     /** Whether hosts confirm a majority that exists. */
     boolean confirmsMajority = true;
@@ -82,6 +85,13 @@ final class Site {
         return site;
     }
 
+    /** Returns the same with separate users, and with services on delta and epsilon. */
+    static Site separate() {
+        Site site = empty();
+        site.succeeds("setup alpha beta gamma --services=delta,epsilon");
+        return site;
+    }
+
     Machine host(String destination) {
         return Objects.requireNonNull(machines.get(Host.nameOf(destination)), destination);
     }
@@ -105,7 +115,7 @@ final class Site {
     /** Returns the messages of a command that is refused before it has changed anything. */
     String refuses(String command) {
         Result result = ends(PlanBuilder.REFUSED, command);
-        assertThat(result.steps()).isEqualTo(result.steps("say", "fail"));
+        assertThat(result.steps()).isEqualTo(result.steps("ask_services", "say", "fail"));
         assertThat(result.text()).endsWith("nothing was started or stopped\n");
         return result.text();
     }
@@ -123,7 +133,10 @@ final class Site {
             if (word.equals("--authority") || word.equals("--drop-old")) {
                 facts.add("command " + word.substring(2));
             } else if (word.startsWith("--")) {
-                facts.add(word.substring(2).replace("restore", "backup").replace('=', ' ')
+                facts.add(word.substring(2)
+                                .replace("restore", "backup")
+                                .replace('=', ' ')
+                                .replace(',', ' ')
                         + (word.contains("=") ? "" : " yes"));
             } else {
                 hosts.add(word);
@@ -132,7 +145,7 @@ final class Site {
         if (Set.of("remove", "replace").contains(words.get(0))) {
             facts.add("lost " + hosts.remove(0));
         }
-        if (Set.of("add", "replace").contains(words.get(0))) {
+        if (Set.of("add", "replace").contains(words.get(0)) && !command.contains("--services")) {
             facts.add("new " + hosts.get(0));
             Collections.rotate(hosts, -1);
         }
@@ -162,7 +175,9 @@ final class Site {
                 .filter(peer -> peer.state == Host.State.LISTENING)
                 .toList();
         int cluster = running.stream().mapToInt(peer -> peer.data).max().orElse(0);
-        if (cluster == 0 && running.size() == peers.members().size()) {
+        if (cluster == 0
+                && running.size() == peers.members().size()
+                && running.stream().allMatch(peer -> peer.backup || !peer.guarded)) {
             clusters.add(new TreeSet<>(peers.nodes()));
             for (Machine founder : running) {
                 founder.data = clusters.size();
@@ -189,6 +204,13 @@ final class Site {
         return hasMajority(machine.data) && voters(machine.data).contains(machine);
     }
 
+    /** Whether a keeper runs on the host, and may register. */
+    boolean hasAccess(Machine host) {
+        return host.keeperRuns
+                && (keys.trusted.isEmpty()
+                        || (!host.certificates.isEmpty() && admitted.contains(host.certificates.get(0))));
+    }
+
     /** Ends the script. */
     private static final class Exit extends RuntimeException {
         private static final long serialVersionUID = 1;
@@ -207,6 +229,7 @@ final class Site {
         private final Folder folder = keys.describe();
         private final Map<Topic, Map<String, Facts>> answers = new HashMap<>();
         private final Map<Machine, String> nodes = new HashMap<>();
+        private final Map<Machine, List<String>> identities = new HashMap<>();
         private final List<String> done = new ArrayList<>();
         private final StringBuilder text = new StringBuilder();
         private List<String> peers = List.of();
@@ -242,7 +265,8 @@ final class Site {
             List<Machine> hosts = step.hosts().stream().map(Site.this::host).toList();
             done.add(HostStep.word(step.action()) + " "
                     + (String.join(",", step.hosts()) + " " + String.join(" ", words)).strip());
-            if (step.action() != StepKind.ASK_LOST && hosts.stream().anyMatch(host -> !host.error.isEmpty())) {
+            if (!Set.of(StepKind.ASK_LOST, StepKind.ASK_SERVICES).contains(step.action())
+                    && hosts.stream().anyMatch(host -> !host.error.isEmpty())) {
                 throw new AssertionError("a step for a host that does not answer: " + step);
             }
             switch (step.action()) {
@@ -258,10 +282,10 @@ final class Site {
                 case ASK_ORDER -> answer(Topic.ORDER, step.hosts().get(0), serving());
                 case ASK_LOST ->
                     answer(Topic.LOST, step.hosts().get(0), hosts.get(0).survey(machines.values()));
-                case CREATE_AUTHORITY -> change(() -> keys.create("ca" + ++authorities, words));
+                case CREATE_AUTHORITY -> change(() -> keys.create("ca" + ++authorities, words, clients()));
                 case REPLACE_FOLDER ->
                     change(() -> {
-                        keys.create("ca" + ++authorities, List.of(words.get(0).split(",", -1)));
+                        keys.create("ca" + ++authorities, List.of(words.get(0).split(",", -1)), clients());
                         keys.replaced.addAll(words.subList(1, words.size()));
                         keys.trusted.addAll(keys.replaced);
                     });
@@ -292,15 +316,55 @@ final class Site {
                     });
                 case RESTART_IDLE -> each(hosts, this::restartIdle);
                 case RESTART_NODE -> each(hosts, host -> takeDown(host, host::boot));
+                case IDENTITY -> identities.put(hosts.get(0), words);
+                case ASK_SERVICES ->
+                    step.hosts()
+                            .forEach(host ->
+                                    answer(Topic.SERVICES, host, host(host).survey(machines.values())));
+                case ASK_UNITS ->
+                    step.hosts().forEach(host -> answer(Topic.UNITS, host, new Facts(host(host).findings)));
+                case RENEW -> change(() -> keys.renewals++);
+                case INSTALL_CLIENT_CERTIFICATES -> each(hosts, this::installClientCertificates);
+                case GUARD -> each(hosts, host -> host.guarded = true);
+                case ALLOW_BOOTSTRAP ->
+                    each(hosts, host -> {
+                        host.stop();
+                        host.guarded = false;
+                    });
+                case RECORD -> each(hosts, host -> host.inventory = words);
+                case SEPARATE -> hosts.forEach(this::separate);
+                case START_KEEPER, RESTART_KEEPER ->
+                    each(hosts, host -> {
+                        assertThat(host.layout)
+                                .as("the layout of %s", host.name)
+                                .isEqualTo("separate");
+                        host.endpoints = words.get(0);
+                        host.keeperRuns = true;
+                    });
+                case AWAIT_KEEPERS ->
+                    hosts.forEach(host -> assertThat(hasAccess(host))
+                            .as("%s has access", host.name)
+                            .isTrue());
+                case SHUT_DOWN -> each(hosts, host -> host.keeperRuns = false);
+                case SCHEDULE_BACKUPS -> each(hosts, this::scheduleBackups);
+                case ADMIT_KEEPERS -> changeAccess(hosts, () -> admitted.add(Folder.KEEPER));
+                case ADMIT ->
+                    words.forEach(word ->
+                            changeAccess(hosts, () -> admitted.add(word.substring(0, word.indexOf('=')))));
+                case DISMISS -> words.forEach(name -> changeAccess(hosts, () -> admitted.remove(name)));
+                case RETIRE_KEEPER -> changeAccess(hosts, this::retireKeeper);
+                case REVOKE_TOKENS -> each(hosts, host -> host.exposed = false);
                 case CREDENTIAL,
+                        MANIFEST_KEYS,
+                        INSTALL_PROGRAMS,
+                        TEST_CLIENT_PORTS,
+                        RESTART_BACKUPS,
                         SHOW_VARIABLES,
                         INSTALL_RELEASE,
                         LISTEN,
                         TEST_PORTS,
                         TEST_HTTP_PORTS,
-                        RENEW,
-                        AWAIT_CERTIFICATES,
-                        ADMIT_KEEPERS -> {}
+                        AWAIT_CERTIFICATES -> {}
             }
         }
 
@@ -330,8 +394,78 @@ final class Site {
             if (!keys.files.contains(nodes.get(host) + ".pem")) {
                 throw new AssertionError("there is no certificate for " + host.name);
             }
-            host.authorities = List.copyOf(keys.trusted);
+            installClientCertificates(host);
             host.issuer = keys.trusted.get(0);
+        }
+
+        private List<String> clients() {
+            return identities.isEmpty()
+                    ? List.of(Folder.KEEPER)
+                    : identities.values().stream()
+                            .flatMap(List::stream)
+                            .distinct()
+                            .toList();
+        }
+
+        private void installClientCertificates(Machine host) {
+            host.certificates = identities.getOrDefault(host, List.of(Folder.KEEPER));
+            assertThat(host.certificates).allMatch(name -> keys.files.contains(name + ".pem"));
+            assertThat(host.certificates.contains(Folder.KEEPER))
+                    .as(
+                            "whether the keeper of %s, with the layout '%s', gets the shared certificate",
+                            host.name, host.layout)
+                    .isEqualTo(host.layout.isEmpty());
+            host.authorities = List.copyOf(keys.trusted);
+            host.renewals = keys.renewals;
+        }
+
+        /** Can be interrupted between its parts. */
+        private void separate(Machine host) {
+            assertThat(host.findings).noneMatch(finding -> finding.startsWith("problem"));
+            change(() -> {
+                host.exposed |= host.keeperRuns;
+                host.layout = "converting";
+            });
+            change(() -> {
+                boolean hadAccess = hasAccess(host) && installed().stream().anyMatch(Site.this::serves);
+                if (!keys.trusted.isEmpty()) {
+                    installClientCertificates(host);
+                }
+                assertThat(!hadAccess || hasAccess(host))
+                        .as("the keeper of %s keeps its access", host.name)
+                        .isTrue();
+            });
+            if (!host.node.isEmpty()) {
+                change(() -> takeDown(host, host::stop));
+                change(host::boot);
+            }
+            change(() -> host.layout = "separate");
+        }
+
+        private void scheduleBackups(Machine host) {
+            assertThat(host.layout).isEqualTo("separate");
+            if (!keys.trusted.isEmpty()) {
+                assertThat(host.certificates).hasSize(2).isSubsetOf(admitted);
+            }
+            host.savesBackups = true;
+        }
+
+        private void changeAccess(List<Machine> via, Runnable change) {
+            settle();
+            assertThat(nodes)
+                    .as("the hosts that may see the key of the operator")
+                    .containsKey(via.get(0));
+            if (installed().stream().noneMatch(Site.this::serves)) {
+                throw new Exit(PlanBuilder.INCOMPLETE);
+            }
+            change(change);
+        }
+
+        private void retireKeeper() {
+            if (machines.values().stream()
+                    .noneMatch(host -> host.keeperRuns && host.certificates.contains(Folder.KEEPER))) {
+                admitted.remove(Folder.KEEPER);
+            }
         }
 
         private void configure(Machine host) {
@@ -340,6 +474,7 @@ final class Site {
                 host.node = node;
                 host.tls = !host.authorities.isEmpty();
                 host.settings = settings;
+                host.guarded = settings.contains("bootstrap: off");
                 host.peers = peers;
             } else if (!host.peers.equals(peers)) {
                 host.former = host.peers;
@@ -360,6 +495,8 @@ final class Site {
             if (host.node.isEmpty()) {
                 throw new AssertionError(host.name + " has no node to start");
             }
+            assertThat(host.layout).as("the layout of %s", host.name).isNotEqualTo("converting");
+            host.keeperRuns = true;
             if (host.state != Host.State.LISTENING) {
                 host.boot();
             }

@@ -103,7 +103,7 @@ final class UpTest {
     @Test
     void onlyUpFoundsACluster() {
         for (String command : List.of("restart alpha", "renew alpha", "add beta alpha", "remove beta alpha")) {
-            assertThat(Site.empty().refuses(command)).contains("there is no node on alpha", "hosts.sh up alpha");
+            assertThat(Site.empty().refuses(command)).contains("there is no node on alpha", "hosts.sh setup alpha");
         }
     }
 

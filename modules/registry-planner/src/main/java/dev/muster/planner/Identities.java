@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.planner;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Gives each host of a cluster with separate users its own certificates and principals, and takes them from a host that leaves.
+ * For one plan.
+ */
+final class Identities {
+    private final Folder folder;
+    private final Cluster cluster;
+    private final boolean hasTls;
+    private final PlanBuilder plan;
+    private final Map<Host, Inventory.Entry> entries = new LinkedHashMap<>();
+
+    private Inventory inventory;
+
+    Identities(
+            Input input,
+            Cluster cluster,
+            Inventory inventory,
+            ServiceHosts services,
+            Security security,
+            PlanBuilder plan) {
+        this.folder = input.folder();
+        this.cluster = cluster;
+        this.hasTls = security == Security.TLS;
+        this.plan = plan;
+        this.inventory = inventory;
+        for (Cluster.Seat seat : cluster.seats()) {
+            String node = seat.member().node();
+            // The name of a host for ssh may change; that of its node stays.
+            put(
+                    seat.host(),
+                    this.inventory
+                            .find(entry -> entry.hasNode(node))
+                            .orElseGet(() -> entryFor(seat.host()))
+                            .withNode(node));
+        }
+        services.hosts().forEach(host -> put(host, entryFor(host).with(Inventory.SERVICES)));
+    }
+
+    private Inventory.Entry entryFor(Host host) {
+        return inventory.entryFor(host.destination(), folder);
+    }
+
+    private void put(Host host, Inventory.Entry entry) {
+        entries.put(host, entry.at(host.destination()));
+        inventory = inventory.with(entry.at(host.destination()));
+    }
+
+    Inventory.Entry of(Host host) {
+        return Objects.requireNonNull(entries.get(host));
+    }
+
+    Inventory inventory() {
+        return inventory;
+    }
+
+    void allowBackups(Host host) {
+        put(host, of(host).with(Inventory.BACKUPS));
+    }
+
+    /**
+     * Tells the script which certificates each host gets, and returns their names.
+     *
+     * @param hasOwn false for a host that stays with the shared certificate
+     */
+    List<String> announce(Predicate<Host> hasOwn) {
+        Set<String> names = new TreeSet<>();
+        entries.forEach((host, entry) -> {
+            List<String> certificates = hasOwn.test(host) ? entry.certificates() : List.of(Folder.KEEPER);
+            names.addAll(certificates);
+            plan.on(List.of(host), StepKind.IDENTITY, certificates.toArray(String[]::new));
+        });
+        return List.copyOf(names);
+    }
+
+    void record() {
+        plan.on(cluster.hosts(), StepKind.RECORD, inventory.lines().toArray(String[]::new));
+    }
+
+    /** Also admits the hosts that do not answer, because a restored backup may lack them. */
+    void admit() {
+        changeAccess(
+                StepKind.ADMIT,
+                inventory.active().stream()
+                        .flatMap(entry -> entry.certificates().stream())
+                        .map(name -> name + "=" + name.substring(0, name.indexOf('.'))));
+    }
+
+    /** Notes that a host has left for good. */
+    void remove(Predicate<Inventory.Entry> isLost) {
+        inventory.active().stream()
+                .filter(isLost)
+                .filter(entry ->
+                        entries.values().stream().noneMatch(own -> own.id().equals(entry.id())))
+                .forEach(entry -> inventory = inventory.with(entry.with(Inventory.REMOVED)));
+        record();
+    }
+
+    /** Ends the access of all hosts that have ever left, because a restore may have brought it back. */
+    void dismissRemoved() {
+        List<String> names = inventory.removed().stream()
+                .flatMap(entry -> entry.certificates().stream())
+                .toList();
+        changeAccess(StepKind.DISMISS, names.stream());
+        names.stream()
+                .filter(folder::hasCertificate)
+                .forEach(name -> plan.add(StepKind.DISCARD_CERTIFICATE, List.of(name)));
+    }
+
+    private void changeAccess(StepKind change, Stream<String> arguments) {
+        String[] words = arguments.toArray(String[]::new);
+        if (hasTls && words.length > 0) {
+            plan.on(cluster.hosts().subList(0, 1), change, words);
+        }
+    }
+}

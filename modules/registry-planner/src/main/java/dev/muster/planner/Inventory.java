@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.planner;
+
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * What a cluster with separate users remembers about its hosts. Each host of a node has a copy. Entries and their flags are
+ * only ever added, so the union of the copies is right, whichever commands a host has missed. Immutable.
+ *
+ * @param entries in the order of their ids, which is the order of their age among the entries of one host
+ */
+record Inventory(List<Entry> entries) {
+    static final String SERVICES = "services";
+    static final String BACKUPS = "backups";
+    static final String REMOVED = "removed";
+
+    private static final String NODE = "node=";
+    private static final Pattern LINE =
+            Pattern.compile("([a-z0-9][a-z0-9._-]*) ([a-zA-Z0-9._:][a-zA-Z0-9._:@-]*)((?: \\S+)*)");
+    private static final int MAX_NAME_CHARS = 48;
+
+    /**
+     * One stay of a host in the cluster.
+     *
+     * @param id names the certificates and principals of the host. A host that returns gets another id, so that its former
+     *     certificates stay useless
+     * @param destination for ssh
+     */
+    record Entry(String id, String destination, Set<String> flags) {
+        Entry {
+            flags = Set.copyOf(flags);
+        }
+
+        String keeper() {
+            return "keeper." + id;
+        }
+
+        String backup() {
+            return "backup." + id;
+        }
+
+        /** Returns the names of its certificates, which are also those of its principals. */
+        List<String> certificates() {
+            return has(BACKUPS) ? List.of(keeper(), backup()) : List.of(keeper());
+        }
+
+        boolean has(String flag) {
+            return flags.contains(flag);
+        }
+
+        boolean hasNode(String node) {
+            return has(NODE + node);
+        }
+
+        boolean hasHadNode() {
+            return flags.stream().anyMatch(flag -> flag.startsWith(NODE));
+        }
+
+        boolean isOn(String other) {
+            return Host.nameOf(destination).equals(Host.nameOf(other));
+        }
+
+        Entry with(String flag) {
+            return merge(new Entry(id, destination, Set.of(flag)));
+        }
+
+        Entry withNode(String node) {
+            return with(NODE + node);
+        }
+
+        Entry at(String other) {
+            return new Entry(id, other, flags);
+        }
+
+        private Entry merge(Entry other) {
+            Set<String> all = new HashSet<>(flags);
+            all.addAll(other.flags);
+            return new Entry(id, destination, all);
+        }
+
+        @Override
+        public String toString() {
+            return Stream.concat(Stream.of(id, destination), flags.stream().sorted())
+                    .collect(Collectors.joining(" "));
+        }
+    }
+
+    /** Returns the inventory of the cluster whose nodes are on these hosts. */
+    static Inventory of(Request request, Survey survey) {
+        List<Host> members = survey.members(request);
+        if (!members.isEmpty()) {
+            return union(members);
+        }
+        // A new cluster takes no hosts from a former one, which may still run. Its backup may admit hosts that were
+        // removed later.
+        return merged(union(survey.hosts()).removed().stream());
+    }
+
+    static Inventory union(List<Host> hosts) {
+        return merged(hosts.stream()
+                .flatMap(host -> host.facts().all("inventory").stream())
+                .map(LINE::matcher)
+                .filter(Matcher::matches)
+                .map(line -> new Entry(
+                        line.group(1),
+                        line.group(2),
+                        Stream.of(line.group(3).split(" ", -1))
+                                .filter(flag -> !flag.isEmpty())
+                                .collect(Collectors.toSet()))));
+    }
+
+    /** Of two destinations for one id, the first counts. */
+    private static Inventory merged(Stream<Entry> entries) {
+        Map<String, Entry> byId =
+                new TreeMap<>(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()));
+        entries.forEach(entry -> byId.merge(entry.id(), entry, Entry::merge));
+        return new Inventory(List.copyOf(byId.values()));
+    }
+
+    Inventory with(Entry entry) {
+        return merged(Stream.concat(Stream.of(entry), entries.stream()));
+    }
+
+    List<Entry> active() {
+        return entries.stream().filter(entry -> !entry.has(REMOVED)).toList();
+    }
+
+    List<Entry> removed() {
+        return entries.stream().filter(entry -> entry.has(REMOVED)).toList();
+    }
+
+    Optional<Entry> find(Predicate<Entry> condition) {
+        return active().stream().filter(condition).findFirst();
+    }
+
+    /** Returns the entry of a host, or a new one. If the inventory was lost with all nodes, the folder still has the ids. */
+    Entry entryFor(String destination, Folder folder) {
+        return find(entry -> entry.isOn(destination)).orElseGet(() -> {
+            String name = idOf(destination);
+            List<Entry> unused = IntStream.rangeClosed(
+                            1, entries.size() + folder.files().size() + 1)
+                    .mapToObj(number -> number == 1 ? name : name + "_" + number)
+                    .filter(id -> entries.stream().noneMatch(entry -> entry.id().equals(id)))
+                    .map(id -> new Entry(id, destination, Set.of()))
+                    .toList();
+            return unused.stream()
+                    .filter(entry -> folder.hasCertificate(entry.keeper()))
+                    .findFirst()
+                    .orElse(unused.get(0));
+        });
+    }
+
+    /** The file of a certificate must not look like that of a key. */
+    private static String idOf(String destination) {
+        String name = Host.nameOf(destination).toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9.]+", "-");
+        String id = name.substring(0, Math.min(name.length(), MAX_NAME_CHARS))
+                .replaceAll("^[.-]+|[.-]+$", "")
+                .replaceAll("-key$", ".key");
+        return id.isEmpty() ? "host" : id;
+    }
+
+    List<String> lines() {
+        return entries.stream().map(Entry::toString).toList();
+    }
+}

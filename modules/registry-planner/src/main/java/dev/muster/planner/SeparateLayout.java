@@ -1,0 +1,214 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.planner;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The layout of {@code setup}: keeper, node, backups and services have a user each, each host has its own certificates, and the
+ * cluster remembers its hosts. Until a conversion has ended, some hosts still have the shared layout.
+ *
+ * <p>The keeper runs as root, because only root can start programs as other users; with a keeper for each user, units could not
+ * depend on each other. The list of hosts is in files and not in the registry, because {@code renew} needs it when expired
+ * certificates have stopped the cluster. Backups go to the hosts of nodes by default, because a host for services is trusted
+ * less, and could forge what a restore brings back.
+ */
+final class SeparateLayout implements Layout {
+    private final Request request;
+    private final Cluster cluster;
+    private final ServiceHosts services;
+    private final boolean hasTls;
+    private final boolean canIssue;
+    private final PlanBuilder plan;
+    private final Conversion conversion;
+    private final Identities identities;
+    private final Backups backups;
+
+    SeparateLayout(
+            Input input,
+            Cluster cluster,
+            Inventory inventory,
+            ServiceHosts services,
+            Security security,
+            PlanBuilder plan) {
+        this.request = input.request();
+        this.cluster = cluster;
+        this.services = services;
+        this.hasTls = security == Security.TLS;
+        this.canIssue = !hasTls || cluster.isNew() || input.folder().canIssue();
+        this.plan = plan;
+        this.conversion = new Conversion(input, cluster, services, security, plan);
+        this.identities = new Identities(input, cluster, inventory, services, security, plan);
+        // After a restore on other machines, only the hosts themselves know of their backups. Those of nodes are trusted.
+        cluster.hosts(seat -> seat.host().isSeparate() && seat.host().facts().has("backups")).forEach(identities::allowBackups);
+        this.backups = new Backups(
+                request, all().stream().filter(conversion::separates).toList(), identities, plan);
+    }
+
+    /** Whether the cluster has this layout, or is on its way there. */
+    static boolean isUsed(Request request, Survey survey) {
+        List<Host> members = survey.members(request);
+        return request.command() == Command.SETUP
+                || (members.isEmpty() ? survey.hosts() : members).stream().anyMatch(Host::hasOwnUsers);
+    }
+
+    private List<Host> all() {
+        return Stream.concat(cluster.hosts().stream(), services.hosts().stream())
+                .toList();
+    }
+
+    @Override
+    public void validate() {
+        conversion.validate();
+        backups.validate();
+        if (!hasTls && !request.insecure()) {
+            services.hosts().stream()
+                    .filter(conversion::includes)
+                    .forEach(host -> plan.problem(
+                            host + ": the cluster does not use TLS (expected: --insecure, which says that you"
+                                    + " trust the network)"));
+        }
+    }
+
+    @Override
+    public boolean restartsNodes() {
+        return conversion.restartsNodes();
+    }
+
+    @Override
+    public boolean issuesCertificates() {
+        return request.command() == Command.SETUP || !request.services().isEmpty();
+    }
+
+    @Override
+    public ServiceHosts services() {
+        return services;
+    }
+
+    @Override
+    public void installRelease() {
+        List<Host> hosts = all().stream()
+                .filter(host -> cluster.hosts().contains(host)
+                        || conversion.includes(host)
+                        || request.command().installs()
+                        || request.command() == Command.RESTART)
+                .toList();
+        plan.on(hosts, StepKind.INSTALL_PROGRAMS, Layout.needy(hosts));
+        conversion.checkUnits().forEach(identities::allowBackups);
+    }
+
+    @Override
+    public List<String> announceCertificates() {
+        if (request.command().installs() && canIssue) {
+            backups.choose(this::isAway);
+        }
+        return identities.announce(conversion::separates);
+    }
+
+    private boolean isAway(Inventory.Entry entry) {
+        return Stream.of(cluster.survey().absent(), services.leftOut())
+                .flatMap(hosts -> hosts.keySet().stream())
+                .anyMatch(entry::isOn);
+    }
+
+    @Override
+    public List<Host> prepareHosts() {
+        if (request.command().installs()) {
+            identities.record();
+        }
+        long serving = cluster.hosts().stream()
+                .filter(host -> host.hasData() && host.state() == Host.State.LISTENING)
+                .count();
+        if (conversion.changesRunningKeeper() && serving > cluster.size() / 2) {
+            identities.admit();
+        }
+        conversion.convertIdleHosts();
+        return cluster.hosts(seat -> !conversion.interrupted().contains(seat.host()));
+    }
+
+    @Override
+    public void finishInstallation(Restarts restarts) {
+        identities.admit();
+        identities.dismissRemoved();
+        conversion.convertNodes(restarts);
+        installHosts();
+        if (request.command() == Command.SETUP) {
+            conversion.revokeExposedCredentials();
+            backups.report();
+        }
+    }
+
+    @Override
+    public void recordRemoval() {
+        request.lost()
+                .ifPresent(lost -> identities.remove(
+                        entry -> cluster.leaving().map(entry::hasNode).orElseGet(() -> entry.isOn(lost))));
+    }
+
+    @Override
+    public void finishChange(Optional<Host> left) {
+        identities.admit();
+        plan.on(left.filter(Host::hasOwnUsers).stream().toList(), StepKind.SHUT_DOWN);
+        identities.dismissRemoved();
+        if (hasTls) {
+            request.lost()
+                    .ifPresent(lost ->
+                            plan.done("the certificates of the keeper and the backups on " + lost + " are revoked"));
+        }
+        installHosts();
+        if (!backups.chosen().isEmpty()) {
+            backups.report();
+        } else if (!canIssue && backups.areTooFew()) {
+            plan.done("too few hosts save backups; with the whole folder of certificates, run: " + request.setup());
+        }
+    }
+
+    /** Installs all that needs a cluster that serves. */
+    private void installHosts() {
+        List<Host> separate = cluster.hosts(seat -> conversion.separates(seat.host()));
+        plan.on(
+                separate.stream()
+                        .filter(host -> request.startEmpty() || !host.isGuarded())
+                        .toList(),
+                StepKind.GUARD);
+        conversion.convertServiceHosts();
+        if (hasTls) {
+            // A host that returns to the cluster still has the certificates of its former stay.
+            plan.on(
+                    all().stream()
+                            .filter(host -> !conversion.includes(host))
+                            .filter(host -> backups.chosen().contains(host)
+                                    || (issuesCertificates() && services.hosts().contains(host)))
+                            .toList(),
+                    StepKind.INSTALL_CLIENT_CERTIFICATES);
+        }
+        plan.on(services.hosts(), StepKind.START_KEEPER, endpoints());
+        plan.on(
+                services.hosts().stream()
+                        .filter(host ->
+                                conversion.includes(host) || request.services().contains(host.destination()))
+                        .toList(),
+                StepKind.AWAIT_KEEPERS);
+        backups.schedule();
+    }
+
+    @Override
+    public void finishRestart() {
+        // One after the other, so that a release that fails to start costs the services of only one host their listing.
+        for (Host host : services.hosts()) {
+            plan.on(List.of(host), StepKind.RESTART_KEEPER, endpoints());
+        }
+        backups.restart();
+    }
+
+    /** With the standby site, so that the keepers follow a takeover. */
+    private String endpoints() {
+        return Stream.concat(
+                        cluster.peers().members().stream().map(PeerEntry::endpoint),
+                        cluster.hosts().stream().flatMap(host -> host.facts().words("standby").stream()))
+                .distinct()
+                .collect(Collectors.joining(","));
+    }
+}

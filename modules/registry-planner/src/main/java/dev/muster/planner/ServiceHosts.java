@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.planner;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The hosts that have a keeper and no node. Any of them may be compromised, so one that the command does not name can only
+ * get itself left out. Immutable.
+ *
+ * @param hosts those that the command works on
+ * @param leftOut the others, each with the reason
+ */
+record ServiceHosts(List<Host> hosts, Map<String, String> leftOut) {
+    static final ServiceHosts NONE = new ServiceHosts(List.of(), Map.of());
+
+    /** Returns the hosts for services that the cluster remembers. */
+    static List<Inventory.Entry> remembered(Inventory inventory, Survey survey) {
+        Set<String> nodes = survey.installed().stream()
+                .flatMap(host -> host.peers().nodes().stream())
+                .collect(Collectors.toSet());
+        return inventory.active().stream()
+                .filter(entry -> entry.has(Inventory.SERVICES) && nodes.stream().noneMatch(entry::hasNode))
+                .toList();
+    }
+
+    /** Whether a host that leaves is one for services. An interrupted run may have removed it already. */
+    static boolean includes(String lost, Inventory inventory, Survey survey) {
+        if (remembered(inventory, survey).stream().anyMatch(entry -> entry.isOn(lost))) {
+            return true;
+        }
+        return survey.installed().stream()
+                        .noneMatch(host -> host.peers().on(lost).isPresent())
+                && inventory.entries().stream()
+                        .filter(entry -> entry.isOn(lost))
+                        .reduce((older, newer) -> newer)
+                        .filter(entry -> entry.has(Inventory.REMOVED) && !entry.hasHadNode())
+                        .isPresent();
+    }
+
+    /** Asks the named and the remembered hosts, and returns their answers by destination. */
+    static Map<String, Facts> ask(Request request, Inventory inventory, Survey survey, PlanBuilder plan) {
+        List<String> others = Stream.of(
+                        request.hosts(),
+                        request.services(),
+                        request.lost().stream().toList())
+                .flatMap(List::stream)
+                .toList();
+        List<String> destinations = Stream.concat(
+                        remembered(inventory, survey).stream()
+                                .filter(entry -> others.stream().noneMatch(entry::isOn))
+                                .map(Inventory.Entry::destination),
+                        request.services().stream())
+                .toList();
+        Map<String, Facts> answers = new LinkedHashMap<>();
+        if (!destinations.isEmpty()) {
+            Map<String, Facts> all =
+                    plan.ask(Topic.SERVICES, new HostStep(StepKind.ASK_SERVICES, destinations, List.of()));
+            destinations.forEach(host -> answers.put(host, all.getOrDefault(host, Facts.NONE)));
+        }
+        return answers;
+    }
+
+    /** Sorts the hosts that have been asked. A problem of a new host refuses the command. */
+    static ServiceHosts of(
+            Input input, Map<String, Facts> answers, Inventory inventory, Survey survey, PlanBuilder plan) {
+        List<Host> hosts = new ArrayList<>();
+        Map<String, String> leftOut = new LinkedHashMap<>();
+        answers.forEach((destination, facts) -> {
+            Optional<Host> host = Host.of(destination, facts);
+            List<String> problems = host.map(each -> problems(each, input, survey))
+                    .orElseGet(() -> List.of("it does not answer: " + Survey.reason(destination, facts)));
+            if (problems.isEmpty()) {
+                hosts.add(host.orElseThrow());
+            } else if (inventory.find(entry -> entry.isOn(destination)).isEmpty()) {
+                problems.forEach(problem -> plan.problem(destination + ": " + problem));
+            } else {
+                leftOut.put(destination, String.join("; ", problems));
+                plan.say(destination + " is left out: " + leftOut.get(destination));
+            }
+        });
+        return new ServiceHosts(hosts, leftOut);
+    }
+
+    private static List<String> problems(Host host, Input input, Survey survey) {
+        Request request = input.request();
+        Folder folder = input.folder();
+        List<String> problems = new ArrayList<>(Survey.problemsOf(host, request));
+        if (host.hasNode()) {
+            problems.add("it has the node " + host.node()
+                    + " (expected: a host without a node); if that node was removed, move"
+                    + " /etc/muster/muster.yaml away there");
+        }
+        if (!host.authorities().isEmpty()
+                && !folder.isKnownTo(host)
+                && !(folder.trusted().isEmpty() && request.command().renews())) {
+            problems.add("/etc/muster/tls has certificates of another CA than that in " + folder.path()
+                    + " (expected: a host of this cluster, or none); move that directory away there");
+        }
+        if (!host.isSeparate()
+                && request.command() != Command.SETUP
+                && !request.services().contains(host.destination())) {
+            problems.add("it is not installed (expected: a keeper with separate users); run: " + request.setup());
+        }
+        survey.hosts().stream()
+                .filter(node -> node.address().equals(host.address())
+                        && node.facts().text("addresses").equals(host.facts().text("addresses")))
+                .forEach(node -> problems.add("it has the address of " + node + " (expected: different hosts)"));
+        return problems;
+    }
+}

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.planner;
+
+import java.util.List;
+import java.util.Optional;
+
+/** The layout of {@code up}: keeper, node and services run as one user, and all keepers have one certificate. */
+final class SharedLayout implements Layout {
+    private final Request request;
+    private final Cluster cluster;
+    private final Security security;
+    private final PlanBuilder plan;
+
+    SharedLayout(Request request, Cluster cluster, Security security, PlanBuilder plan) {
+        this.request = request;
+        this.cluster = cluster;
+        this.security = security;
+        this.plan = plan;
+    }
+
+    @Override
+    public void validate() {
+        String remedy = " (expected: a cluster with separate users); first run: " + request.setup();
+        if (!request.services().isEmpty()) {
+            plan.problem("this cluster knows no hosts for services" + remedy);
+        }
+        for (Host host : cluster.hosts(seat -> seat.host().hasOwnUsers())) {
+            plan.problem(host + " has separate users, and this cluster has not" + remedy);
+        }
+    }
+
+    @Override
+    public boolean restartsNodes() {
+        return false;
+    }
+
+    @Override
+    public boolean issuesCertificates() {
+        return false;
+    }
+
+    @Override
+    public ServiceHosts services() {
+        return ServiceHosts.NONE;
+    }
+
+    @Override
+    public void installRelease() {
+        plan.on(cluster.hosts(), StepKind.INSTALL_RELEASE, Layout.needy(cluster.hosts()));
+    }
+
+    @Override
+    public List<String> announceCertificates() {
+        return List.of(Folder.KEEPER);
+    }
+
+    @Override
+    public List<Host> prepareHosts() {
+        return cluster.hosts();
+    }
+
+    @Override
+    public void finishInstallation(Restarts restarts) {
+        if (security == Security.TLS) {
+            plan.on(cluster.hosts().subList(0, 1), StepKind.ADMIT_KEEPERS);
+        }
+        if (security != Security.BY_HAND) {
+            plan.done(
+                    "services on these hosts run as the user of node and keeper, and can use their keys and data. For production,"
+                            + " with separate users and daily backups, run: " + request.setup());
+        }
+    }
+
+    @Override
+    public void recordRemoval() {
+        // Only "peers" names the hosts.
+    }
+
+    @Override
+    public void finishChange(Optional<Host> left) {
+        // The keeper of a removed host keeps the shared certificate.
+    }
+
+    @Override
+    public void finishRestart() {
+        // The keepers have restarted with their nodes.
+    }
+}

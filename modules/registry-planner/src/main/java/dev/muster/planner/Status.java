@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.planner;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** What {@code hosts.sh status} adds to the status of the nodes: a line for each host for services. Stateless. */
+final class Status {
+    private Status() {}
+
+    /** Ends with {@link PlanBuilder#INCOMPLETE} if a host has no keeper that can reach the registry. */
+    static void report(Input input, PlanBuilder plan) {
+        Request request = input.request();
+        Survey survey = Survey.of(input);
+        List<String> failing = new ArrayList<>();
+        Map<String, Facts> answers = ServiceHosts.ask(request, Inventory.of(request, survey), survey, plan);
+        answers.forEach((destination, facts) -> {
+            Optional<Host> host = Host.of(destination, facts);
+            Optional<Duration> left = host.flatMap(Status::validity);
+            if (host.filter(each -> each.isSeparate() && each.hasKeeper()).isEmpty()
+                    || left.filter(Duration::isNegative).isPresent()) {
+                failing.add(destination);
+            }
+            String state = host.map(Status::describe).orElse("no answer")
+                    + left.map(time -> time.isNegative()
+                                    ? ", its certificate has expired"
+                                    : ", its certificate expires in " + time.toDays() + " days")
+                            .orElse("");
+            plan.add(StepKind.PRINT, List.of("services on " + destination + ": " + state));
+        });
+        List<Host> shared =
+                survey.installed().stream().filter(host -> !host.isSeparate()).toList();
+        if (!shared.isEmpty()) {
+            plan.say(PlanBuilder.names(shared) + ": no separate users yet; run: " + request.setup());
+        }
+        if (!failing.isEmpty()) {
+            throw plan.fail(
+                    PlanBuilder.INCOMPLETE,
+                    String.join(" ", failing) + ": services are not supervised or not listed. \"hosts.sh"
+                            + " setup\" starts a keeper, \"hosts.sh renew\" replaces its certificate, and \"hosts.sh remove\" takes a host out");
+        }
+        if (answers.isEmpty()) {
+            plan.add(StepKind.PRINT, List.of("no hosts for services"));
+        }
+    }
+
+    private static String describe(Host host) {
+        if (!host.isSeparate()) {
+            return "not installed";
+        }
+        return (host.hasKeeper() ? "the keeper runs, " : "no keeper runs, ")
+                + host.facts().text("uses");
+    }
+
+    private static Optional<Duration> validity(Host host) {
+        return host.facts()
+                .find("keeper-certificate")
+                .flatMap(Folder::decode)
+                .map(certificate ->
+                        Duration.ofSeconds(certificate.getNotAfter().toInstant().getEpochSecond() - host.clock()));
+    }
+}
