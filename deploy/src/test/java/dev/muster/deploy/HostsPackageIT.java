@@ -65,6 +65,11 @@ final class HostsPackageIT {
         assertThat(node()).as("the node after the restart").isNotEqualTo(node);
         assertThat(succeeds("tr '\\0' ' ' </proc/" + node() + "/cmdline")).doesNotContain("0.0.1");
 
+        cluster.succeeds("setup");
+        install("new.deb");
+        cluster.succeeds("restart");
+        assertThat(Intruder.visit(rack, "alpha")).isEqualTo(Intruder.HARMLESS);
+
         succeeds("dpkg --remove muster");
         await().atMost(RackCluster.SOON).until(() -> node().isEmpty());
         succeeds("test -e /var/lib/muster/identity && test -e /etc/muster/muster.yaml");

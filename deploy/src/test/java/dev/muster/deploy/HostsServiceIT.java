@@ -80,7 +80,7 @@ final class HostsServiceIT {
                 muster backup save muster.backup
                 muster services register orders/later --endpoint tcp://later:1 >/dev/null
                 """
-                + Manual.commands("backup.md", "With hosts.sh").get(0)
+                + Manual.commands("backup.md", "With hosts.sh").get(1).replace("hosts.sh setup", "hosts.sh up")
                 + "muster services get orders --cert tls/orders.pem --key tls/orders-key.pem";
 
         Result restored = rack.shell(
@@ -101,7 +101,7 @@ final class HostsServiceIT {
 
         Result scheduled = rack.on(
                 "delta",
-                "set -e\n" + Manual.commands("backup.md", "Regular backups").get(1));
+                "set -e\n" + Manual.commands("backup.md", "Without hosts.sh setup").get(1));
 
         assertThat(scheduled.code()).as(scheduled.text()).isZero();
         await("the first backup")

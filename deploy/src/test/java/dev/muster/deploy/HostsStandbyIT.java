@@ -17,7 +17,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -53,8 +52,7 @@ final class HostsStandbyIT {
     private RackCluster first;
     private SiteClients clients;
 
-    @BeforeEach
-    void startFirstSiteAndClients() throws Exception {
+    private void startFirstSiteAndClients(String command) throws Exception {
         claims.setAfterAssertionErrorCollected(failure -> System.out.println("failed: " + failure.getMessage()));
         rack = Rack.start(folder);
         rack.useArchives();
@@ -68,11 +66,11 @@ final class HostsStandbyIT {
             on(host, "printf '%s\\n' '127.0.0.1 localhost'" + names(FIRST) + names(STANDBY) + " >/etc/hosts");
         }
         shell("""
-                hosts.sh up alpha beta gamma
+                hosts.sh %s alpha beta gamma
                 export MUSTER_CACERT=tls/ca.pem MUSTER_CERT=tls/operator.pem MUSTER_KEY=tls/operator-key.pem
                 muster keys create narrow --width 63 --timeout 30s
                 muster keys create wide --width 96 --timeout 30s
-                """);
+                """.formatted(command));
         clients = new SiteClients(rack, folder.resolve("clients"), folder.resolve("tls"), BOTH_SITES);
     }
 
@@ -87,7 +85,31 @@ final class HostsStandbyIT {
     }
 
     @Test
+    void siteWithSeparateUsersIsLostGetsItsClusterBackAndIsLostAgain() throws Exception {
+        startFirstSiteAndClients("setup");
+        shell(manual("Prepare", 0));
+        on("delta", "cat >/etc/muster/keeper/orders-1.yaml <<'END'\n" + SiteClients.manifest("local") + "\nEND\n");
+        on("delta", manual("Prepare", 1));
+        setStandby();
+        clients.awaitListed(FIRST_NODES, Instant.EPOCH);
+
+        loseFirstSiteAndTakeOver();
+        first.powerOn();
+        first.plugIn();
+        awaitFirstSiteGivenUp();
+        shell(manual("Move back", 0));
+        shell(manual("Prepare again", 0) + manual("Prepare", 0) + manual("Prepare again", 1));
+        setStandby();
+        loseFirstSiteAndTakeOver();
+
+        claims.assertThat(on("zeta", "cat /etc/muster/layout")).contains("separate");
+        claims.assertThat(values("narrow")).doesNotHaveDuplicates();
+        claims.assertAll();
+    }
+
+    @Test
     void siteIsLostReturnsGetsItsClusterBackAndIsLostAgain() throws Exception {
+        startFirstSiteAndClients("up");
         prepare();
         clients.awaitListed(FIRST_NODES, Instant.EPOCH);
 
@@ -99,7 +121,7 @@ final class HostsStandbyIT {
         claims.assertThat(recovered).contains("REVISION");
 
         shell(manual("Move back", 0));
-        shell(manual("Prepare again", 0));
+        shell(manual("Prepare again", 0) + manual("Prepare again", 1));
         setStandby();
 
         loseFirstSiteAndTakeOver();
@@ -128,8 +150,8 @@ final class HostsStandbyIT {
                 Manual.commands("install.md", "A host that runs only services")
                         .get(1)
                         .replace(FIRST_NODES, BOTH_SITES));
-        shell(manual("Prepare", 0));
-        on("delta", manual("Prepare", 1));
+        shell(manual("A cluster with one user", 0));
+        on("delta", manual("A cluster with one user", 1));
         setStandby();
     }
 

@@ -229,6 +229,13 @@ final class Rack {
         return run(Stream.of("ssh", "-F", config().toString(), host, command));
     }
 
+    /** Runs commands on a host that have to succeed, and returns their output. They find {@code muster} on the path. */
+    String succeeds(String host, String commands) throws IOException, InterruptedException {
+        Result result = on(host, "set -e; umask 022; . /etc/profile.d/muster.sh\n" + commands);
+        assertThat(result.code()).as("%s: %s%n%s", host, commands, result.text()).isZero();
+        return result.text();
+    }
+
     /** Whether a process runs on a host, by its number there. Faster than a command on the host. */
     boolean runs(String host, String pid) {
         try {
