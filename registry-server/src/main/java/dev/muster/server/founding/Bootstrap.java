@@ -5,6 +5,7 @@ import dev.muster.internal.v1.IdentifyResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The setting {@code bootstrap} of a node, and the explanation of a wait that this setting causes. Immutable.
@@ -39,9 +40,7 @@ public record Bootstrap(boolean isOn, Consumer<String> onWait) {
             boolean hasBackup,
             Map<String, IdentifyResponse> answers,
             List<String> silent) {
-        List<String> refusing = answers.keySet().stream()
-                .filter(peer -> answers.get(peer).getClusterId().equals(REFUSAL))
-                .toList();
+        List<String> refusing = nodes(answers, answer -> answer.getClusterId().equals(REFUSAL));
         if (!refuses && refusing.isEmpty()) {
             return "";
         }
@@ -50,9 +49,7 @@ public record Bootstrap(boolean isOn, Consumer<String> onWait) {
         if (hasBackup) {
             return cause + "stop each such node, restore the backup of " + node + " there, and start it";
         }
-        List<String> restored = answers.keySet().stream()
-                .filter(peer -> !answers.get(peer).getBackup().isEmpty())
-                .toList();
+        List<String> restored = nodes(answers, answer -> !answer.getBackup().isEmpty());
         if (!restored.isEmpty()) {
             return cause + "stop this node, restore the backup of " + String.join(", ", restored)
                     + " here, and start it";
@@ -62,5 +59,12 @@ public record Bootstrap(boolean isOn, Consumer<String> onWait) {
                 ? cause + "no node has the data of the cluster: " + REMEDY
                 : cause + "start or reconnect " + String.join(", ", silent)
                         + ", which may have the data of the cluster; only if all data is lost, " + REMEDY;
+    }
+
+    private static List<String> nodes(Map<String, IdentifyResponse> answers, Predicate<IdentifyResponse> condition) {
+        return answers.entrySet().stream()
+                .filter(answer -> condition.test(answer.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 }
