@@ -85,7 +85,7 @@ require_space() {
 
 # A folder that cannot be read is not empty. A node that waits for a restore has files, but no data.
 holds_data() {
-  if [[ -e /var/lib/muster/waiting && ! -e /var/lib/muster/restore ]] && has_own_users; then return 1; fi
+  if [[ -e /var/lib/muster/waiting && ! -e /var/lib/muster/restore && ! -e /var/lib/muster/raft ]] && has_own_users; then return 1; fi
   [[ -e /var/lib/muster || -L /var/lib/muster ]] && [[ -n $(ls -A -I lost+found /var/lib/muster/ 2>&1) ]]
 }
 

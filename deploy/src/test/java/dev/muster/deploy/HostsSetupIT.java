@@ -35,8 +35,7 @@ final class HostsSetupIT {
                             try {
                                 while (true) kept.add(new byte[100_000]);
                             } catch (OutOfMemoryError e) {
-                                kept.remove(0);
-                                kept.remove(0);
+                                for (int i = 0; i < 50; i++) kept.remove(0); // Room to stay alive for the dump.
                                 e.printStackTrace();
                             }
                         }
