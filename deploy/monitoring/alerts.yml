@@ -185,15 +185,17 @@ groups:
           description: >-
             'hosts.sh renew' or 'muster tls renew' issues new certificates. Nodes use replaced files without a restart.
 
-      # /metrics is public, so it names no client. A client may use several nodes, so a cluster has one alert.
+      # /metrics/services names the clients. Without that page, a cluster has one alert from /metrics, which is public and names none.
       # If you rotate credentials that last between 3 and 30 days, lower the 30 days.
       - alert: MusterClientCredentialExpires
-        expr: min by (job, kind) (muster_client_credential_expiry_timestamp_seconds > 0) < time() + 30 * 86400
+        expr: >-
+          (min by (job, kind, client) (muster_client_valid_until_timestamp_seconds)
+          or on (job, kind) min by (job, kind) (muster_client_credential_expiry_timestamp_seconds > 0)) < time() + 30 * 86400
         for: 10m
         labels: {severity: warning}
         annotations:
           manual: docs/operating/monitoring.md#credentials-of-clients
-          summary: "The {{ $labels.kind }} of a client of {{ $labels.job }} is valid until {{ $value | humanizeTimestamp }}."
+          summary: "The {{ $labels.kind }} of {{ or $labels.client `a client` }} of {{ $labels.job }} is valid until {{ $value | humanizeTimestamp }}."
           description: "'muster doctor', with the credentials of an operator, names each such client, its address and the remedy."
 
       # The first part follows the interval of 'muster backup run'. The second part expects daily backups if you save them in

@@ -246,6 +246,21 @@ tests:
               description: >-
                 'hosts.sh renew' or 'muster tls renew' issues new certificates. Nodes use replaced files without a restart.
 
+  - name: the page of the services names the client
+    interval: 1m
+    input_series:
+      - {series: 'muster_client_credential_expiry_timestamp_seconds{job="m", instance="a", kind="token"}', values: '864000x30'}
+      - {series: 'muster_client_valid_until_timestamp_seconds{job="m", instance="a", kind="token", client="orders"}', values: '864000x30'}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: MusterClientCredentialExpires
+        exp_alerts:
+          - exp_labels: {severity: warning, job: m, kind: token, client: orders}
+            exp_annotations:
+              manual: docs/operating/monitoring.md#credentials-of-clients
+              summary: The token of orders of m is valid until 1970-01-11 00:00:00 +0000 UTC.
+              description: "'muster doctor', with the credentials of an operator, names each such client, its address and the remedy."
+
   - name: a certificate of a client that two nodes see, until it is renewed
     interval: 1m
     input_series:

@@ -42,7 +42,13 @@ final class HostFunctionsIT {
     @BeforeEach
     void install() throws IOException {
         StringBuilder functions = new StringBuilder("release=muster-9\n");
-        for (String file : List.of("pem.sh", "on-host-facts.sh", "on-host-services.sh", "on-host-settings.sh", "on-host-users.sh", "on-host.sh")) {
+        for (String file : List.of(
+                "pem.sh",
+                "on-host-facts.sh",
+                "on-host-services.sh",
+                "on-host-settings.sh",
+                "on-host-users.sh",
+                "on-host.sh")) {
             functions.append(Files.readString(Path.of("hosts", file)));
         }
         write("functions.sh", functions.toString());

@@ -2,8 +2,8 @@
 package dev.muster.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.muster.support.Child.Result;
 import java.nio.file.Files;
@@ -29,7 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(1_500)
 final class HostsConversionIT {
     private static final int NO_HISTORY = 69;
-    private static final String CALL = "curl --silent --output /dev/null --max-time 10 --write-out '%{http_code}\\n' http://10.77.0.1/";
+    private static final String CALL =
+            "curl --silent --output /dev/null --max-time 10 --write-out '%{http_code}\\n' http://10.77.0.1/";
     private static final String LOSSES = "muster events ls --type instance-expired --write-out simple";
     private static final String PROCESSES = "pgrep -f 'nginx: maste[r]|http.serve[r]' || true";
 
@@ -45,11 +46,16 @@ final class HostsConversionIT {
         rack = Rack.start(folder);
         rack.useArchives();
         Result built = Script.run(
-                RackCluster.SOON.multipliedBy(2), folder, Map.of(), Path.of("../cluster-tests/previous-release.sh").toAbsolutePath().toString(), "0.6.0");
+                RackCluster.SOON.multipliedBy(2),
+                folder,
+                Map.of(),
+                Path.of("../cluster-tests/previous-release.sh").toAbsolutePath().toString(),
+                "0.6.0");
         assumeTrue(built.code() != NO_HISTORY, built.text());
         assertThat(built.code()).as(built.text()).isZero();
         previous = folder.resolve("muster-0.6.0");
-        operate("cp -R '" + built.text().strip() + "' muster-0.6.0; mkdir programs; cp \"$(command -v nginx)\" programs");
+        operate("cp -R '" + built.text().strip()
+                + "' muster-0.6.0; mkdir programs; cp \"$(command -v nginx)\" programs");
         cluster = new RackCluster(rack, Map.of("alpha", "10.77.0.1", "beta", "10.77.0.2", "gamma", "10.77.0.3"));
         cluster.powerOn();
         cluster.plugIn();
@@ -69,10 +75,17 @@ final class HostsConversionIT {
                 cp /opt/muster/conf/keeper/nginx.yaml.example /etc/muster/keeper/nginx.yaml
                 muster keeper apply
                 """);
-        operate("muster access token operator --expires-in 1h --out setup.token; scp setup.token root@beta:/etc/muster");
-        rack.succeeds("beta", Manual.commands("backup.md", "Without hosts.sh setup").get(1).replace(". ./environment", ". tls/environment"));
+        operate(
+                "muster access token operator --expires-in 1h --out setup.token; scp setup.token root@beta:/etc/muster");
+        rack.succeeds(
+                "beta",
+                Manual.commands("backup.md", "Without hosts.sh setup")
+                        .get(1)
+                        .replace(". ./environment", ". tls/environment"));
         awaitService();
-        await("the first backup").atMost(RackCluster.SOON).until(() -> rack.on("beta", "ls /backups/*.backup").code() == 0);
+        await("the first backup")
+                .atMost(RackCluster.SOON)
+                .until(() -> rack.on("beta", "ls /backups/*.backup").code() == 0);
     }
 
     @AfterEach
@@ -84,14 +97,18 @@ final class HostsConversionIT {
 
     @Test
     void noWriteIsLostNoCallFailsAndEverythingRunsAfterAReboot() throws Exception {
-        assertThat(Intruder.visit(rack, "beta")).contains("reads /etc/muster/tls/n2-key.pem", "reads /backups", "uses /var/lib/muster");
-        operate("scp root@beta:/etc/muster/backup.token .; cp tls/keeper.pem shared.pem; cp tls/keeper-key.pem shared-key.pem");
+        assertThat(Intruder.visit(rack, "beta"))
+                .contains("reads /etc/muster/tls/n2-key.pem", "reads /backups", "uses /var/lib/muster");
+        operate(
+                "scp root@beta:/etc/muster/backup.token .; cp tls/keeper.pem shared.pem; cp tls/keeper-key.pem shared-key.pem");
         unitWithTheKeyOfTheKeeperStopsTheConversion();
 
         convertUnderLoad();
 
-        assertThat(operate("! muster backup save stolen.backup --token-file backup.token")).containsIgnoringCase("token");
-        assertThat(operate("! muster services ls --cert shared.pem --key shared-key.pem")).containsIgnoringCase("denied");
+        assertThat(operate("! muster backup save stolen.backup --token-file backup.token"))
+                .containsIgnoringCase("token");
+        assertThat(operate("! muster services ls --cert shared.pem --key shared-key.pem"))
+                .containsIgnoringCase("denied");
         rack.succeeds("beta", "test -e /var/lib/muster-services/.own");
         Result older = rack.hosts(previous, cluster.words("restart"));
         assertThat(older.code()).isEqualTo(3);
@@ -123,11 +140,13 @@ final class HostsConversionIT {
         String losses = operate(LOSSES);
         Path calls = folder.resolve("calls");
         Path end = folder.resolve("end");
-        Process caller = rack.command("bash", "-c", "until [[ -e $0 ]]; do " + CALL + "; sleep 0.1; done", end.toString())
+        Process caller = rack.command(
+                        "bash", "-c", "until [[ -e $0 ]]; do " + CALL + "; sleep 0.1; done", end.toString())
                 .redirectOutput(calls.toFile())
                 .start();
         try (Writes writes = Writes.begin(rack, folder.resolve("writes"), cluster.endpoints())) {
-            assertThat(cluster.succeeds("setup")).contains("beta:/backups", "alpha:/var/backups/muster", "replace the CA");
+            assertThat(cluster.succeeds("setup"))
+                    .contains("beta:/backups", "alpha:/var/backups/muster", "replace the CA");
             writes.end();
             writes.allAreAcknowledged();
             writes.areAllAt(cluster.endpoints());
@@ -138,7 +157,8 @@ final class HostsConversionIT {
         }
         System.out.println(Files.readAllLines(calls).size() + " calls through nginx");
         assertThat(Files.readAllLines(calls)).hasSizeGreaterThan(100).containsOnly("200");
-        assertThat(rack.succeeds("alpha", PROCESSES) + rack.succeeds("gamma", PROCESSES)).isEqualTo(processes);
+        assertThat(rack.succeeds("alpha", PROCESSES) + rack.succeeds("gamma", PROCESSES))
+                .isEqualTo(processes);
         assertThat(operate(LOSSES)).isEqualTo(losses);
     }
 
@@ -152,9 +172,13 @@ final class HostsConversionIT {
 
         cluster.awaitHealthy("n1,n2,n3");
         awaitService();
-        await("a new backup").atMost(RackCluster.SOON).until(() -> rack.on("beta", "ls /backups/*.backup").code() == 0);
-        String users = "ps -o user:16= -p \"$(pgrep -d , -f 'dev.muster.(server|keeper|cli).Mai[n]|nginx: maste[r]|http.serve[r]')\" | sort -u";
-        assertThat(rack.succeeds("alpha", users).lines()).containsExactlyInAnyOrder("root", "muster", "muster-node", "muster-backup");
+        await("a new backup")
+                .atMost(RackCluster.SOON)
+                .until(() -> rack.on("beta", "ls /backups/*.backup").code() == 0);
+        String users =
+                "ps -o user:16= -p \"$(pgrep -d , -f 'dev.muster.(server|keeper|cli).Mai[n]|nginx: maste[r]|http.serve[r]')\" | sort -u";
+        assertThat(rack.succeeds("alpha", users).lines())
+                .containsExactlyInAnyOrder("root", "muster", "muster-node", "muster-backup");
         assertThat(rack.succeeds("gamma", users).lines()).containsExactlyInAnyOrder("root", "muster", "muster-node");
     }
 

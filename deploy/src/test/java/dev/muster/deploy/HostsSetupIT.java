@@ -97,7 +97,9 @@ final class HostsSetupIT {
 
         awaitOutput("delta", "muster keeper incidents", "MEMORY_ERROR_WITH_RESTART_AFTER");
         awaitOutput("delta", "find /var/lib/muster-keeper/bundles -user root -size +0", ".hprof");
-        assertThat(rack.succeeds("delta", "pgrep -u muster -af 'Lea[k]'")).contains("-Xmx3").doesNotEndWith("-Xmx32m -cp /opt/leak Leak\n");
+        assertThat(rack.succeeds("delta", "pgrep -u muster -af 'Lea[k]'"))
+                .contains("-Xmx3")
+                .doesNotEndWith("-Xmx32m -cp /opt/leak Leak\n");
     }
 
     private void renewalLeavesNoOldCertificate() throws Exception {
@@ -111,10 +113,13 @@ final class HostsSetupIT {
         assertThat(cluster.succeeds("renew")).contains("the certificates of 4 hosts are renewed");
 
         for (String host : hosts) {
-            assertThat(rack.succeeds(host, certificates).lines()).isNotEmpty().doesNotContainAnyElementsOf(before.toString().lines().toList());
+            assertThat(rack.succeeds(host, certificates).lines())
+                    .isNotEmpty()
+                    .doesNotContainAnyElementsOf(before.toString().lines().toList());
         }
         assertThat(Intruder.visit(rack, "beta")).isEqualTo(Intruder.HARMLESS);
-        assertThat(cluster.succeeds("status")).containsPattern("services on delta: the keeper runs, .* expires in 36\\d days");
+        assertThat(cluster.succeeds("status"))
+                .containsPattern("services on delta: the keeper runs, .* expires in 36\\d days");
     }
 
     private void automaticBackupRestoresTheCluster() throws Exception {
@@ -129,11 +134,14 @@ final class HostsSetupIT {
             rack.succeeds(host, "muster keeper start registry-node");
         }
 
-        await("all nodes wait").atMost(RackCluster.SOON).during(Duration.ofSeconds(10)).untilAsserted(() -> {
-            Result status = rack.muster("status", "--endpoints", cluster.endpoints());
-            assertThat(status.text()).contains("bootstrap").doesNotContain("members serve");
-            assertThat(status.code()).isNotZero();
-        });
+        await("all nodes wait")
+                .atMost(RackCluster.SOON)
+                .during(Duration.ofSeconds(10))
+                .untilAsserted(() -> {
+                    Result status = rack.muster("status", "--endpoints", cluster.endpoints());
+                    assertThat(status.text()).contains("bootstrap").doesNotContain("members serve");
+                    assertThat(status.code()).isNotZero();
+                });
         Result refused = cluster.script("up");
         assertThat(refused.code()).isEqualTo(3);
         assertThat(refused.text()).contains("all nodes have lost their data");
@@ -146,7 +154,8 @@ final class HostsSetupIT {
     }
 
     private void removedHostCannotRegister() throws Exception {
-        String register = "muster services register orders/stolen --endpoint tcp://stolen:1 --cert stolen.pem --key stolen-key.pem";
+        String register =
+                "muster services register orders/stolen --endpoint tcp://stolen:1 --cert stolen.pem --key stolen-key.pem";
         for (String suffix : List.of(".pem", "-key.pem")) {
             Files.copy(folder.resolve("tls/keeper.delta" + suffix), folder.resolve("stolen" + suffix));
         }

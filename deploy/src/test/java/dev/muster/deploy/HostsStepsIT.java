@@ -94,7 +94,8 @@ final class HostsStepsIT {
                 .containsExactly(
                         "gamma configure n3 n1=10.0.0.1:7440\\ alpha n2=10.0.0.2:7440\\ beta n3=10.0.0.3:7440\\ gamma");
         assertThat(folder.resolve("variables"))
-                .hasContent("release=" + Rack.DISTRIBUTION.getFileName() + " further_settings=cluster:\\ prod further_keys=''");
+                .hasContent("release=" + Rack.DISTRIBUTION.getFileName()
+                        + " further_settings=cluster:\\ prod further_keys=''");
         assertThat(ends(3, "up alpha")).contains("another cluster, with the hosts 10.0.0.2 10.0.0.3");
         cluster("tls yes", "state listening");
         String former = Files.readString(folder.resolve("tls/ca.pem"));

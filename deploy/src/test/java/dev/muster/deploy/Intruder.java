@@ -43,7 +43,8 @@ final class Intruder {
         String log = "/var/lib/muster-keeper/logs/intruder.log";
         await("the intruder on " + host)
                 .atMost(RackCluster.SOON)
-                .untilAsserted(() -> assertThat(rack.on(host, "cat " + log).lines()).contains("done"));
+                .untilAsserted(
+                        () -> assertThat(rack.on(host, "cat " + log).lines()).contains("done"));
         List<String> abilities = rack.on(host, "cat " + log).lines();
         rack.succeeds(host, "rm /etc/muster/keeper/intruder.yaml; muster keeper apply --prune; rm -f " + log);
         return abilities;

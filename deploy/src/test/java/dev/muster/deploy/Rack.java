@@ -232,7 +232,9 @@ final class Rack {
     /** Runs commands on a host that have to succeed, and returns their output. They find {@code muster} on the path. */
     String succeeds(String host, String commands) throws IOException, InterruptedException {
         Result result = on(host, "set -e; umask 022; . /etc/profile.d/muster.sh\n" + commands);
-        assertThat(result.code()).as("%s: %s%n%s", host, commands, result.text()).isZero();
+        assertThat(result.code())
+                .as("%s: %s%n%s", host, commands, result.text())
+                .isZero();
         return result.text();
     }
 

@@ -41,8 +41,10 @@ final class SeparateLayout implements Layout {
         this.plan = plan;
         this.conversion = new Conversion(input, cluster, services, security, plan);
         this.identities = new Identities(input, cluster, inventory, services, security, plan);
-        // After a restore on other machines, only the hosts themselves know of their backups. Those of nodes are trusted.
-        cluster.hosts(seat -> seat.host().isSeparate() && seat.host().facts().has("backups")).forEach(identities::allowBackups);
+        // After a restore on other machines, only the hosts themselves know of their backups. Those of nodes are
+        // trusted.
+        cluster.hosts(seat -> seat.host().isSeparate() && seat.host().facts().has("backups"))
+                .forEach(identities::allowBackups);
         this.backups = new Backups(
                 request, all().stream().filter(conversion::separates).toList(), identities, plan);
     }

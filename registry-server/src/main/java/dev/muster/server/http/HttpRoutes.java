@@ -3,9 +3,9 @@ package dev.muster.server.http;
 
 import com.google.common.base.Suppliers;
 import dev.muster.bridge.BridgeCaller;
-import dev.muster.server.fleet.Census;
 import dev.muster.server.metrics.MetricsPage;
 import dev.muster.server.metrics.Probes;
+import dev.muster.server.metrics.ServicesPage;
 import dev.muster.server.replica.CatchUp;
 import dev.muster.server.rpc.LocalCalls;
 import dev.muster.server.rpc.LocalClients;
@@ -37,7 +37,7 @@ public final class HttpRoutes {
             String version,
             Function<String, CompletableFuture<StatusResponse>> status,
             MetricsPage metrics,
-            Function<String, CompletableFuture<Census>> census,
+            Function<String, CompletableFuture<ServicesPage.Content>> census,
             Probes probes,
             LocalClients clients,
             Router.Handler otherPaths) {

@@ -2,7 +2,6 @@
 package dev.muster.server.http;
 
 import com.google.protobuf.UnsafeByteOperations;
-import dev.muster.server.fleet.Census;
 import dev.muster.server.metrics.MetricsFormat;
 import dev.muster.server.metrics.MetricsPage;
 import dev.muster.server.metrics.Probes;
@@ -68,7 +67,8 @@ final class MonitoringRoutes {
      * The metrics of each service that the client may read. They come from the state of this node, however old it is, but not before the node
      * has caught up after its start.
      */
-    static Router.Route services(LocalClients clients, Function<String, CompletableFuture<Census>> census) {
+    static Router.Route services(
+            LocalClients clients, Function<String, CompletableFuture<ServicesPage.Content>> census) {
         UnappliedSelector selector = new UnappliedSelector("/metrics/services");
         return Router.Route.of(HttpMethod.GET, "/metrics/services", (exchange, variables) -> {
             String identity = clients.client(exchange.caller()).view().identity();
@@ -77,7 +77,7 @@ final class MonitoringRoutes {
                 selector.warn(NO_SELECTOR);
             }
             List<String> comments = hasSelector ? List.of("The selector is not applied: " + NO_SELECTOR) : List.of();
-            CompletableFuture<Census> count = census.apply(identity);
+            CompletableFuture<ServicesPage.Content> count = census.apply(identity);
             exchange.whenCancelled(() -> count.cancel(false));
             var unused = count.whenComplete((counted, failure) -> {
                 if (failure == null) {

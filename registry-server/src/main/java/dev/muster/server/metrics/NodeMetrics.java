@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,7 @@ public final class NodeMetrics {
     private final MetricsPage page;
     private volatile Supplier<Map<String, Instant>> certificates = Map::of;
     private volatile Supplier<List<ExpiringCredential>> credentials = List::of;
+    private volatile Predicate<String> maySeeClients = identity -> false;
     private volatile IntSupplier keepers = () -> 0;
     private volatile Supplier<RegistryState> state = RegistryState::empty;
     private volatile LongSupplier clock = () -> 0;
@@ -180,12 +182,15 @@ public final class NodeMetrics {
         return page;
     }
 
-    /** Counts the services that this principal may read, for the {@link ServicesPage}. */
-    public CompletableFuture<Census> census(String identity) {
-        return census(identity, Census::of);
+    /** Collects what this principal may read, for the {@link ServicesPage}. */
+    public CompletableFuture<ServicesPage.Content> census(String identity) {
+        return census(
+                identity,
+                visible -> new ServicesPage.Content(
+                        Census.of(visible), maySeeClients.test(identity) ? credentials.get() : List.of()));
     }
 
-    private CompletableFuture<Census> census(String identity, Function<VisibleFleet, Census> count) {
+    private <T> CompletableFuture<T> census(String identity, Function<VisibleFleet, T> count) {
         Fleet started = fleet;
         if (started == null) {
             return CompletableFuture.failedFuture(
@@ -224,8 +229,9 @@ public final class NodeMetrics {
         certificates = expiry;
     }
 
-    /** Shows these credentials of clients from now on. */
-    public void followCredentials(Supplier<List<ExpiringCredential>> expiring) {
+    /** Shows these credentials of clients from now on, and their names to the principals that pass the test. */
+    public void followCredentials(Supplier<List<ExpiringCredential>> expiring, Predicate<String> maySeeNames) {
+        maySeeClients = maySeeNames;
         credentials = expiring;
     }
 

@@ -7,7 +7,10 @@ import dev.muster.core.name.ServiceName;
 import dev.muster.response.Body;
 import dev.muster.server.fleet.Census;
 import dev.muster.server.fleet.InstanceState;
+import dev.muster.v1.ExpiringCredential;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -20,21 +23,47 @@ public final class ServicesPage {
 
     private static final String REVISION = "muster_fleet_revision";
 
+    private static final String CREDENTIAL = "muster_client_valid_until_timestamp_seconds";
+    private static final int MAX_CREDENTIALS = 200;
+
+    /**
+     * What one caller may see.
+     *
+     * @param credentials those of clients that expire soon, the first to expire first
+     */
+    public record Content(Census census, List<ExpiringCredential> credentials) {}
+
     private ServicesPage() {}
 
-    public static Body of(Census census) {
-        return of(census, List.of());
+    public static Body of(Content content) {
+        return of(content, List.of());
     }
 
-    public static Body of(Census census, List<String> comments) {
+    public static Body of(Content content, List<String> comments) {
+        Census census = content.census();
         return Body.streamed(
                 Iterables.concat(
                         Lists.transform(comments, comment -> "# " + comment + "\n"),
                         List.of(head(REVISION, "The revision of the registry that this page shows.") + REVISION + " "
                                 + census.revision() + "\n"),
                         families("service", census.services(), ServicesPage::labels),
-                        families("host", census.hosts(), host -> label("host", host))),
+                        families("host", census.hosts(), host -> label("host", host)),
+                        credentials(content.credentials())),
                 census.heapBytes());
+    }
+
+    /** A client may have several credentials of one kind; the first to expire counts. */
+    private static List<String> credentials(List<ExpiringCredential> all) {
+        Map<String, String> lines = new LinkedHashMap<>();
+        for (ExpiringCredential each : all) {
+            if (!each.getShortLived() && lines.size() < MAX_CREDENTIALS) {
+                String labels = label("client", each.getName()) + "," + label("kind", each.getKind());
+                lines.putIfAbsent(labels, CREDENTIAL + "{" + labels + "} " + each.getExpiresMillis() / 1_000 + "\n");
+            }
+        }
+        String help = "When the credential of a client expires, for the first " + MAX_CREDENTIALS
+                + " that expire within 30 days.";
+        return lines.isEmpty() ? List.of() : List.of(head(CREDENTIAL, help) + String.join("", lines.values()));
     }
 
     private static <N> Iterable<String> families(String noun, List<Census.Row<N>> rows, Function<N, String> labels) {

@@ -3,6 +3,7 @@ package dev.muster.server.rpc;
 
 import dev.muster.bridge.xds.DiscoveryService;
 import dev.muster.config.system.SystemNames;
+import dev.muster.core.access.Resource;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.memory.MemoryBudget;
 import dev.muster.server.credential.ExpiryWatch;
@@ -45,6 +46,7 @@ import dev.muster.server.rpc.session.SessionService;
 import dev.muster.server.task.EventLoop;
 import dev.muster.server.task.Platform;
 import dev.muster.server.tls.NodeTls;
+import dev.muster.v1.Permission;
 import io.grpc.BindableService;
 import io.grpc.HandlerRegistry;
 import io.grpc.ServerInterceptor;
@@ -206,7 +208,13 @@ public final class RpcServices {
         explaining.every(
                 ExpiryWatch.INTERVAL,
                 () -> expiring.sweep(backend.replica().state().access()));
-        metrics.followCredentials(() -> expiring.list(backend.replica().state().access()));
+        // Whoever may read all services finds the names of clients in their events, too.
+        metrics.followCredentials(
+                () -> expiring.list(backend.replica().state().access()),
+                identity -> backend.replica()
+                        .state()
+                        .access()
+                        .allows(identity, Permission.PERMISSION_READ, new Resource("*", "*")));
         metrics.followStatus(cluster::status);
         metrics.followKeepers(() -> {
             ServiceEntry keepers =

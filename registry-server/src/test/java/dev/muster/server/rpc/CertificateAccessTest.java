@@ -9,6 +9,7 @@ import dev.muster.server.config.ServerConfig;
 import dev.muster.server.health.NodeHealth;
 import dev.muster.server.metrics.MetricsFormat;
 import dev.muster.server.metrics.NodeMetrics;
+import dev.muster.server.metrics.ServicesPage;
 import dev.muster.server.replica.Replicas;
 import dev.muster.server.rpc.access.Authenticator;
 import dev.muster.server.rpc.access.Caller;
@@ -174,6 +175,16 @@ final class CertificateAccessTest {
                 .contains("muster_client_credentials_expiring{kind=\"certificate\"} 1.0")
                 .contains("muster_client_credentials_expiring{kind=\"token\"} 1.0")
                 .doesNotContain("cron", "payments");
+        assertThat(servicesPage("admin"))
+                .contains("{client=\"cron\",kind=\"certificate\"}", "{client=\"payments\",kind=\"token\"}");
+        assertThat(servicesPage("payments")).doesNotContain("cron");
+    }
+
+    private String servicesPage(String principal) {
+        return ServicesPage.of(node.metrics.census(principal).join())
+                .collect(Integer.MAX_VALUE)
+                .orElseThrow()
+                .toStringUtf8();
     }
 
     /** A node that forwards a call names the certificate of the client. */

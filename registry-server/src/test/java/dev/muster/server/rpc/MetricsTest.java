@@ -14,6 +14,7 @@ import dev.muster.server.metrics.ServicesPage;
 import dev.muster.server.replica.Replicas;
 import dev.muster.support.Child;
 import dev.muster.v1.CreateKeyspaceRequest;
+import dev.muster.v1.ExpiringCredential;
 import dev.muster.v1.KeyspacesGrpc;
 import dev.muster.v1.LookupRequest;
 import dev.muster.v1.NextKeySetRequest;
@@ -332,6 +333,9 @@ final class MetricsTest {
     }
 
     private String servicesPage() {
+        ExpiringCredential.Builder client =
+                ExpiringCredential.newBuilder().setName("orders").setKind("token");
+        node.metrics.followCredentials(() -> List.of(client.build()), identity -> true);
         return ServicesPage.of(node.metrics.census("").join())
                 .collect(Integer.MAX_VALUE)
                 .orElseThrow()
