@@ -49,6 +49,8 @@ survey() {
     require_space /opt 256
     require_space /var/lib/muster 1024
   fi
+  # A node that has just started with an empty folder has not marked it yet.
+  if has_own_users && [[ -r $settings && $(words_of bootstrap) == off ]]; then await 30 has_judged_its_data || true; fi
   if [[ -e /var/lib/muster/restore ]]; then
     echo "restored yes"
   elif holds_data; then
@@ -62,6 +64,7 @@ survey() {
 
 # The facts about users, keeper and backups.
 survey_layout() {
+  echo "hostname $(</proc/sys/kernel/hostname)"
   if has_own_users; then echo "layout $(<"$layout")"; fi
   if [[ -e $inventory ]]; then sed -n 's/^host /inventory /p' "$inventory"; fi
   if [[ -e $exposed_tokens ]]; then echo "exposed yes"; fi
@@ -88,6 +91,8 @@ holds_data() {
   if [[ -e /var/lib/muster/waiting && ! -e /var/lib/muster/restore && ! -e /var/lib/muster/raft ]] && has_own_users; then return 1; fi
   [[ -e /var/lib/muster || -L /var/lib/muster ]] && [[ -n $(ls -A -I lost+found /var/lib/muster/ 2>&1) ]]
 }
+
+has_judged_its_data() { [[ -e /var/lib/muster/raft || -e /var/lib/muster/waiting || -e /var/lib/muster/restore ]] || has_no_node; }
 
 # Prints the value of a setting, or the elements of its list with spaces between them. usage: words_of KEY
 words_of() {

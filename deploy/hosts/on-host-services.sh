@@ -20,8 +20,11 @@ keep_services() {
   grep -qF "$environment" /etc/profile.d/muster.sh ||
     echo "if [ -r $environment ]; then export \"\$(grep '^MUSTER_ENDPOINTS=' $environment || echo MUSTER_ENDPOINTS=)\"; fi" \
       >>/etc/profile.d/muster.sh
-  if [[ $1 == always ]] || ! keeper_runs; then start_keeper; fi
+  if [[ $1 == always ]] || ! keeper_runs || uses_former_certificate; then start_keeper; fi
 }
+
+# A host that was removed while it did not answer has a keeper whose connection still has the revoked certificate.
+uses_former_certificate() { [[ $tls/keeper.pem -nt $keeper_data/keeper.pid ]] && ! is_keeper_listed; }
 
 # Runs a command of Muster with the endpoints and the credentials of the keeper.
 as_keeper() (
@@ -99,4 +102,14 @@ restart_backups() {
   while read -r name _; do
     if grep -qE "^$name"$'\t(.*\t)?ready\t' <<<"$units"; then as_muster keeper restart --no-wait "$name" </dev/null; fi
   done < <(backup_units)
+  if grep -q ' run ' < <(backup_units); then
+    await 60 has_good_backup || echo "the backups have not succeeded since their restart; see: muster status"
+  fi
+}
+
+# Whether a running process of this host reports regular backups as good. The id of its instance begins with the host's name.
+has_good_backup() {
+  local prefix
+  prefix=$(tr '[:upper:]' '[:lower:]' </proc/sys/kernel/hostname | sed -E 's/[^a-z0-9]+/-/g')
+  grep -qE "^$prefix-[0-9a-f]{8}"$'\tup\t' < <(as_keeper services get backup --namespace muster --write-out simple 2>/dev/null)
 }

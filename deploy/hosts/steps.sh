@@ -308,7 +308,11 @@ step_restart_keeper() {
 
 step_await_keepers() { everywhere await_keeper "$timeout_seconds" -- "${targets[@]}"; }
 step_schedule_backups() { everywhere schedule_backups "$timeout_seconds" -- "${targets[@]}"; }
-step_restart_backups() { everywhere restart_backups -- "${targets[@]}"; }
+
+step_restart_backups() {
+  everywhere restart_backups -- "${targets[@]}"
+  report "${targets[@]}"
+}
 
 # The host loses its access anyway, so a failure is only reported.
 step_shut_down() {
@@ -323,6 +327,7 @@ step_shut_down() {
 
 step_admit() { change_access "the hosts have no access to the registry yet" admit "$@"; }
 step_dismiss() { change_access "the removed host still has access to the registry" dismiss "$@"; }
+step_forget_backups() { change_access "the cluster still warns of the backups of the removed host" forget-backups "$@"; }
 step_retire_keeper() { change_access "the shared certificate of the keepers is not revoked" retire-keeper; }
 
 step_revoke_tokens() {

@@ -78,6 +78,7 @@ final class HostsSetupIT {
         leakIsHealedWithAHeapDump();
         renewalLeavesNoOldCertificate();
         automaticBackupRestoresTheCluster();
+        hostThatWasRemovedWhileItWasOffReturns();
         removedHostCannotRegister();
     }
 
@@ -150,14 +151,37 @@ final class HostsSetupIT {
         cluster.succeeds("setup", "--restore", folder.resolve("muster.backup").toString());
 
         assertThat(operate("muster services get orders")).contains("tcp://saved:1");
-        awaitOutput("delta", "muster keeper ps", "ready");
+        await("the service returns")
+                .atMost(RackCluster.SOON)
+                .untilAsserted(() ->
+                        assertThat(operate("muster services get leak || true")).contains("10.77.0.4"));
+    }
+
+    private void hostThatWasRemovedWhileItWasOffReturns() throws Exception {
+        cluster.succeeds("setup", "--backups", "delta");
+        rack.cutPower("delta");
+        assertThat(rack.hosts(rack.programs(), "remove", "delta", "alpha", "beta", "gamma")
+                        .code())
+                .isZero();
+        await("no warning of delta")
+                .atMost(RackCluster.SOON)
+                .untilAsserted(() -> assertThat(operate("muster status")).doesNotContain("delta"));
+        new RackCluster(rack, Map.of()).add("delta", "10.77.0.4");
+        awaitOutput("delta", "muster keeper ps || true", "ready");
+
+        assertThat(cluster.succeeds("add", "--services", "delta", "--timeout", "60"))
+                .doesNotContain("have not succeeded");
+
+        assertThat(operate("muster status"))
+                .contains("backup in delta:/var/backups/muster")
+                .doesNotContain("has ended");
     }
 
     private void removedHostCannotRegister() throws Exception {
         String register =
                 "muster services register orders/stolen --endpoint tcp://stolen:1 --cert stolen.pem --key stolen-key.pem";
         for (String suffix : List.of(".pem", "-key.pem")) {
-            Files.copy(folder.resolve("tls/keeper.delta" + suffix), folder.resolve("stolen" + suffix));
+            Files.copy(folder.resolve("tls/keeper.delta_2" + suffix), folder.resolve("stolen" + suffix));
         }
         operate(register);
 

@@ -99,11 +99,11 @@ final class Backups {
         }
     }
 
-    /** Lets the backups use the release of their host. */
-    void restart() {
+    /** Restarts the backups on some hosts, which then use the release and the certificate of their host. */
+    void restart(Predicate<Host> isDue) {
         plan.on(
                 hosts.stream()
-                        .filter(host -> identities.of(host).has(Inventory.BACKUPS))
+                        .filter(host -> identities.of(host).has(Inventory.BACKUPS) && isDue.test(host))
                         .toList(),
                 StepKind.RESTART_BACKUPS);
     }

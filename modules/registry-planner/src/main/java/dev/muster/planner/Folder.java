@@ -58,8 +58,10 @@ record Folder(
     private static List<String> hostsIn(String base64) {
         try {
             Optional<X509Certificate> certificate = decode(base64);
-            Collection<List<?>> names =
-                    certificate.isPresent() ? certificate.get().getSubjectAlternativeNames() : null;
+            if (certificate.isEmpty()) {
+                return List.of();
+            }
+            Collection<List<?>> names = certificate.get().getSubjectAlternativeNames();
             return Stream.ofNullable(names)
                     .flatMap(Collection::stream)
                     .filter(name -> name.get(0) instanceof Integer kind && DNS_NAME_OR_ADDRESS.contains(kind))

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -53,8 +54,12 @@ final class Identities {
     }
 
     private void put(Host host, Inventory.Entry entry) {
-        entries.put(host, entry.at(host.destination()));
-        inventory = inventory.with(entry.at(host.destination()));
+        Inventory.Entry located = entry.at(host.destination());
+        Inventory.Entry named = located.hostnames().findAny().isPresent()
+                ? located
+                : located.withHostname(host.facts().text("hostname"));
+        entries.put(host, named);
+        inventory = inventory.with(named);
     }
 
     Inventory.Entry of(Host host) {
@@ -63,6 +68,12 @@ final class Identities {
 
     Inventory inventory() {
         return inventory;
+    }
+
+    /** Whether the cluster had chosen this host for backups during an earlier stay. */
+    boolean hadBackups(Host host) {
+        return inventory.removed().stream()
+                .anyMatch(entry -> entry.isOn(host.destination()) && entry.has(Inventory.BACKUPS));
     }
 
     void allowBackups(Host host) {
@@ -116,6 +127,20 @@ final class Identities {
         names.stream()
                 .filter(folder::hasCertificate)
                 .forEach(name -> plan.add(StepKind.DISCARD_CERTIFICATE, List.of(name)));
+    }
+
+    /** Ends the warnings about backups on hosts that have left. */
+    void forgetBackupsOfRemoved() {
+        Set<String> present =
+                inventory.active().stream().flatMap(Inventory.Entry::hostnames).collect(Collectors.toSet());
+        String[] names = inventory.removed().stream()
+                .filter(entry -> entry.has(Inventory.BACKUPS))
+                .flatMap(Inventory.Entry::hostnames)
+                .filter(name -> !present.contains(name))
+                .toArray(String[]::new);
+        if (names.length > 0) {
+            plan.on(cluster.hosts().subList(0, 1), StepKind.FORGET_BACKUPS, names);
+        }
     }
 
     private void changeAccess(StepKind change, Stream<String> arguments) {

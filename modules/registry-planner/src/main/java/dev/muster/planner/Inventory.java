@@ -28,6 +28,7 @@ record Inventory(List<Entry> entries) {
     static final String REMOVED = "removed";
 
     private static final String NODE = "node=";
+    private static final String HOSTNAME = "hostname=";
     private static final Pattern LINE =
             Pattern.compile("([a-z0-9][a-z0-9._-]*) ([a-zA-Z0-9._:][a-zA-Z0-9._:@-]*)((?: \\S+)*)");
     private static final int MAX_NAME_CHARS = 48;
@@ -79,6 +80,17 @@ record Inventory(List<Entry> entries) {
 
         Entry withNode(String node) {
             return with(NODE + node);
+        }
+
+        /** Returns the names that the host has had for itself, under which its backups are listed. */
+        Stream<String> hostnames() {
+            return flags.stream()
+                    .filter(flag -> flag.startsWith(HOSTNAME))
+                    .map(flag -> flag.substring(HOSTNAME.length()));
+        }
+
+        Entry withHostname(String name) {
+            return name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}") ? with(HOSTNAME + name) : this;
         }
 
         Entry at(String other) {

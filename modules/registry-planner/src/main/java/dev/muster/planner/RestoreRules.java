@@ -25,11 +25,7 @@ final class RestoreRules {
         if (request.backup().isPresent()) {
             validate(mark(request.backup().get()), cluster, plan);
         } else if (request.command().bringsUp() && hasLostAllData(cluster) && !request.startEmpty()) {
-            plan.problem(
-                    "all nodes have lost their data (expected: the data of the cluster). To restore a backup, such as the newest one"
-                            + " in /var/backups/muster of a host, run: " + request.setup()
-                            + " --restore BACKUP. To start an empty cluster, which may"
-                            + " issue unique numbers again, run: " + request.setup() + " --start-empty");
+            plan.problem(advice(request));
         } else if (request.startEmpty() && !cluster.isComplete()) {
             plan.problem(
                     String.join(" ", cluster.survey().absent().keySet())
@@ -43,9 +39,19 @@ final class RestoreRules {
 
     /** Whether the nodes wait for a restore or an explicit order. */
     static boolean hasLostAllData(Cluster cluster) {
-        return cluster.isComplete()
-                && cluster.hosts().stream().allMatch(RestoreRules::isEmpty)
-                && cluster.hosts().stream().anyMatch(Host::isGuarded);
+        return cluster.isComplete() && hasLostAllData(cluster.hosts());
+    }
+
+    static boolean hasLostAllData(List<Host> hosts) {
+        return hosts.stream().allMatch(RestoreRules::isEmpty) && hosts.stream().anyMatch(Host::isGuarded);
+    }
+
+    /** Says what to do when all nodes have lost their data. */
+    static String advice(Request request) {
+        return "all nodes have lost their data (expected: the data of the cluster). To restore a backup, such as the newest one"
+                + " in /var/backups/muster of a host, run: " + request.setup()
+                + " --restore BACKUP. To start an empty cluster, which may"
+                + " issue unique numbers again, run: " + request.setup() + " --start-empty";
     }
 
     private static void validate(String mark, Cluster cluster, PlanBuilder plan) {

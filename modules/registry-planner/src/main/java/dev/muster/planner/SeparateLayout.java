@@ -45,6 +45,9 @@ final class SeparateLayout implements Layout {
         // trusted.
         cluster.hosts(seat -> seat.host().isSeparate() && seat.host().facts().has("backups"))
                 .forEach(identities::allowBackups);
+        services.hosts().stream()
+                .filter(host -> isAdded(host) && host.facts().has("backups") && identities.hadBackups(host))
+                .forEach(identities::allowBackups);
         this.backups = new Backups(
                 request, all().stream().filter(conversion::separates).toList(), identities, plan);
     }
@@ -54,6 +57,10 @@ final class SeparateLayout implements Layout {
         List<Host> members = survey.members(request);
         return request.command() == Command.SETUP
                 || (members.isEmpty() ? survey.hosts() : members).stream().anyMatch(Host::hasOwnUsers);
+    }
+
+    private boolean isAdded(Host host) {
+        return request.adds(host.destination()) || request.services().contains(host.destination());
     }
 
     private List<Host> all() {
@@ -193,7 +200,12 @@ final class SeparateLayout implements Layout {
                                 conversion.includes(host) || request.services().contains(host.destination()))
                         .toList(),
                 StepKind.AWAIT_KEEPERS);
+        // A backup that has failed, without a cluster or without access, would pause for up to ten minutes.
+        boolean isNewCluster = request.backup().isPresent() || request.startEmpty();
+        backups.restart(host ->
+                host.facts().has("backups") && (isNewCluster || (isAdded(host) && identities.hadBackups(host))));
         backups.schedule();
+        identities.forgetBackupsOfRemoved();
     }
 
     @Override
@@ -202,7 +214,7 @@ final class SeparateLayout implements Layout {
         for (Host host : services.hosts()) {
             plan.on(List.of(host), StepKind.RESTART_KEEPER, endpoints());
         }
-        backups.restart();
+        backups.restart(host -> true);
     }
 
     /** With the standby site, so that the keepers follow a takeover. */

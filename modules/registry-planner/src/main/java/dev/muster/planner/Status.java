@@ -36,11 +36,14 @@ final class Status {
         if (!shared.isEmpty()) {
             plan.say(PlanBuilder.names(shared) + ": no separate users yet; run: " + request.setup());
         }
+        if (survey.absent().isEmpty() && RestoreRules.hasLostAllData(survey.hosts())) {
+            plan.say(RestoreRules.advice(request));
+        }
         if (!failing.isEmpty()) {
             throw plan.fail(
                     PlanBuilder.INCOMPLETE,
-                    String.join(" ", failing) + ": services are not supervised or not listed. \"hosts.sh"
-                            + " setup\" starts a keeper, \"hosts.sh renew\" replaces its certificate, and \"hosts.sh remove\" takes a host out");
+                    String.join(" ", failing) + ": not in order. \"hosts.sh"
+                            + " setup\" installs and starts a keeper, \"hosts.sh renew\" replaces its certificate, and \"hosts.sh remove\" takes a host out");
         }
         if (answers.isEmpty()) {
             plan.add(StepKind.PRINT, List.of("no hosts for services"));
@@ -49,7 +52,7 @@ final class Status {
 
     private static String describe(Host host) {
         if (!host.isSeparate()) {
-            return "not installed";
+            return host.hasKeeper() ? "the keeper runs, but is not converted yet" : "not installed";
         }
         return (host.hasKeeper() ? "the keeper runs, " : "no keeper runs, ")
                 + host.facts().text("uses");

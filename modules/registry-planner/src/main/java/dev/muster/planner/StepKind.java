@@ -86,6 +86,7 @@ enum StepKind {
     AWAIT_KEEPERS("wait until the registry lists the keepers of %1$s"),
     SHUT_DOWN("drain and stop the services on %1$s"),
     SCHEDULE_BACKUPS("start daily backups unless they run, and wait for the first one, on %1$s"),
+    FORGET_BACKUPS("end the warnings about backups on %2$s"),
     RESTART_BACKUPS("restart the backups on %1$s"),
     ADMIT("give access to these certificates unless they have it: %2$s"),
     DISMISS("end the access of %2$s"),

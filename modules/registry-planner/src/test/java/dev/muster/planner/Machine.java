@@ -125,6 +125,7 @@ final class Machine {
             facts.add("data /var/lib/muster");
         }
         facts.add("unfinished " + mark);
+        facts.add("hostname " + name);
         inventory.forEach(line -> facts.add("inventory " + line));
         Map.of(
                         "layout " + layout,

@@ -181,7 +181,10 @@ final class SetupTest {
                     .contains("all nodes have lost their data", "--restore BACKUP", "--start-empty");
             assertThat(site.refuses("up alpha beta gamma")).contains("all nodes have lost their data");
 
-            site.succeeds(SETUP + option);
+            assertThat(site.succeeds("status alpha beta gamma").text()).contains("--restore BACKUP");
+
+            assertThat(site.succeeds(SETUP + option).steps("restart_backups"))
+                    .containsExactly("restart_backups alpha,beta");
 
             assertThat(site.clusters).hasSize(2);
             assertThat(site.installed()).allMatch(host -> host.guarded && site.serves(host));

@@ -359,6 +359,7 @@ final class Site {
                         INSTALL_PROGRAMS,
                         TEST_CLIENT_PORTS,
                         RESTART_BACKUPS,
+                        FORGET_BACKUPS,
                         SHOW_VARIABLES,
                         INSTALL_RELEASE,
                         LISTEN,

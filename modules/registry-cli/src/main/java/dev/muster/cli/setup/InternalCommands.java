@@ -85,6 +85,12 @@ public final class InternalCommands {
         return repeat(client -> admissions(client).dismiss(names));
     }
 
+    @Command(name = "forget-backups", header = "Forgets the backups of hosts that have left the cluster.")
+    int forgetBackups(
+            @Parameters(paramLabel = "HOST", arity = "1..*", description = "The name of a host.") List<String> hosts) {
+        return repeat(client -> RemovedBackups.forget(client, hosts));
+    }
+
     @Command(name = "revoke-tokens", header = "Revokes the tokens that files contain.")
     int revokeTokens(@Parameters(paramLabel = "FILE", arity = "1..*", description = "A file.") List<Path> files) {
         ExposedTokens tokens = ExposedTokens.in(files, context.console()::printMessage);

@@ -11,9 +11,11 @@ import dev.muster.client.AccessAdmin;
 import dev.muster.client.Change;
 import dev.muster.client.Credential;
 import dev.muster.client.InstanceKey;
+import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
 import dev.muster.client.Principal;
 import dev.muster.client.ServiceInstance;
+import dev.muster.config.system.BackupNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,6 +57,23 @@ final class HostPrincipalsTest {
         }
         assertThat(tour("dismiss backup.a nobody")).isEqualTo(new Run(0, "", ""));
         assertThat(access.list().principals()).containsExactly(principal("keeper.a", "keeper"));
+    }
+
+    @Test
+    void onlyTheBackupsOfRemovedHostsAreForgotten() {
+        for (String host : List.of("alpha", "beta")) {
+            registry.client.write(Change.register(ServiceInstance.of(InstanceKey.of("muster", "backup", host + "-last"))
+                    .endpoint("folder", "localhost", 1)
+                    .metadata(BackupNames.HOST, host)));
+        }
+
+        assertThat(tour("forget-backups alpha gamma").exitCode()).isZero();
+
+        assertThat(registry.client
+                        .lookup(LookupQuery.of("backup").namespace("muster"))
+                        .instances())
+                .extracting(ServiceInstance::id)
+                .containsExactly("beta-last");
     }
 
     @Test

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.setup;
+
+import dev.muster.client.Change;
+import dev.muster.client.LookupQuery;
+import dev.muster.client.MusterClient;
+import dev.muster.config.system.BackupNames;
+import dev.muster.config.system.SystemNames;
+import java.util.List;
+
+/** Ends the warnings about backups on hosts that have left the cluster. Stateless. */
+final class RemovedBackups {
+    private RemovedBackups() {}
+
+    /** Deregisters the instances that remember directories on these hosts. Those of running processes end with their leases. */
+    static void forget(MusterClient client, List<String> hosts) {
+        LookupQuery query = LookupQuery.of(BackupNames.SERVICE)
+                .namespace(SystemNames.NAMESPACE)
+                .withNotServing();
+        client.lookup(query).instances().stream()
+                .filter(instance -> instance.id().endsWith(BackupNames.LAST))
+                .filter(instance -> hosts.contains(instance.metadata().getOrDefault(BackupNames.HOST, "")))
+                .forEach(instance -> client.write(Change.deregister(instance.key())));
+    }
+}
