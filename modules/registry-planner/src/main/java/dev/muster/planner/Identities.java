@@ -22,6 +22,7 @@ final class Identities {
     private final PlanBuilder plan;
     private final Map<Host, Inventory.Entry> entries = new LinkedHashMap<>();
 
+    private final Inventory before;
     private Inventory inventory;
 
     Identities(
@@ -35,6 +36,7 @@ final class Identities {
         this.cluster = cluster;
         this.hasTls = security == Security.TLS;
         this.plan = plan;
+        this.before = inventory;
         this.inventory = inventory;
         for (Cluster.Seat seat : cluster.seats()) {
             String node = seat.member().node();
@@ -68,6 +70,11 @@ final class Identities {
 
     Inventory inventory() {
         return inventory;
+    }
+
+    /** Whether the host joins the cluster with this command. */
+    boolean isNew(Host host) {
+        return before.find(entry -> entry.id().equals(of(host).id())).isEmpty();
     }
 
     /** Whether the cluster had chosen this host for backups during an earlier stay. */

@@ -105,7 +105,10 @@ final class SeparateLayout implements Layout {
                         || request.command() == Command.RESTART)
                 .toList();
         plan.on(hosts, StepKind.INSTALL_PROGRAMS, Layout.needy(hosts));
-        conversion.checkUnits().forEach(identities::allowBackups);
+        // A known host for services could pretend to need a conversion, in order to get a certificate for backups.
+        conversion.checkUnits().stream()
+                .filter(host -> cluster.hosts().contains(host) || identities.isNew(host))
+                .forEach(identities::allowBackups);
     }
 
     @Override

@@ -115,6 +115,16 @@ final class ServiceHostsTest {
     }
 
     @Test
+    void compromisedHostGetsNoBackupsByPretendingToNeedAConversion() {
+        site.host("delta").layout = "";
+        site.host("delta").findings = List.of("backup own run /tmp", "checked yes");
+
+        site.succeeds("setup" + NODES);
+
+        assertThat(site.admitted).doesNotContain("backup.delta");
+    }
+
+    @Test
     void newHostHasToAnswerAndMustBelongToNoOtherCluster() {
         site.host("zeta").authorities = List.of("foreign");
         assertThat(site.refuses("add" + NODES + " --services=zeta"))
