@@ -68,6 +68,9 @@ final class HostsStandbyIT {
         shell("""
                 hosts.sh %s alpha beta gamma
                 export MUSTER_CACERT=tls/ca.pem MUSTER_CERT=tls/operator.pem MUSTER_KEY=tls/operator-key.pem
+                muster tls add clients
+                muster access grant clients keeper --timeout 30s
+                muster access certificate clients clients --timeout 30s
                 muster keys create narrow --width 63 --timeout 30s
                 muster keys create wide --width 96 --timeout 30s
                 """.formatted(command));

@@ -37,7 +37,7 @@ final class SiteClients {
     private final Path folder;
     private final List<Process> processes = new ArrayList<>();
 
-    /** Starts the clients, with their files in this folder. */
+    /** Starts the clients, with their files in this folder and the certificate "clients". */
     SiteClients(Rack rack, Path folder, Path tls, String endpoints) throws IOException {
         this.rack = rack;
         this.folder = Files.createDirectory(folder);
@@ -53,8 +53,8 @@ final class SiteClients {
                         "--data=" + folder.resolve("keeper"),
                         "--host=omega",
                         "--endpoints=" + endpoints,
-                        "--cert=" + tls.resolve("keeper.pem"),
-                        "--key=" + tls.resolve("keeper-key.pem")));
+                        "--cert=" + tls.resolve("clients.pem"),
+                        "--key=" + tls.resolve("clients-key.pem")));
         Path libraries = EXAMPLES.resolve("run.classpath");
         assertThat(libraries).as("the module examples has to be built first").exists();
         start(
@@ -70,8 +70,8 @@ final class SiteClients {
                         "--muster.endpoints=" + endpoints,
                         "--muster.discovery.hostname=127.0.0.1",
                         "--muster.tls.ca=" + tls.resolve("ca.pem"),
-                        "--muster.tls.cert=" + tls.resolve("keeper.pem"),
-                        "--muster.tls.key=" + tls.resolve("keeper-key.pem")));
+                        "--muster.tls.cert=" + tls.resolve("clients.pem"),
+                        "--muster.tls.key=" + tls.resolve("clients-key.pem")));
         start("holder", rack.program(SiteProgram.class, "work", endpoints));
     }
 
