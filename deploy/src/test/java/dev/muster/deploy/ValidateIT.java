@@ -72,7 +72,8 @@ final class ValidateIT {
                     .replaceAll("/[\\w/.]*bin/[\\w.]+", "/bin/sh")
                     .replace("/var/lib/muster-nginx", folder.toString())
                     .replace("/etc/reports/secrets.env", secrets.toString())
-                    .replace("user: postgres", "user: root");
+                    .replace("/etc/muster/environment", secrets.toString())
+                    .replaceAll("user: (postgres|muster-backup)", "user: root");
             Path file = manifests.resolve(example.getFileName().toString().replace(".example", ""));
             Files.setPosixFilePermissions(Files.writeString(file, text), PosixFilePermissions.fromString("rw-------"));
         }
