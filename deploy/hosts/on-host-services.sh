@@ -105,11 +105,14 @@ restart_backups() {
   if grep -q ' run ' < <(backup_units); then
     await 60 has_good_backup || echo "the backups have not succeeded since their restart; see: muster status"
   fi
+  # Nodes with a standby site look for a following backup every 10 s, and warn until they have seen it again.
+  if grep -q ' follow ' < <(backup_units) && await 30 is_backup_up ''; then sleep 11; fi
 }
 
-# Whether a running process of this host reports regular backups as good. The id of its instance begins with the host's name.
-has_good_backup() {
-  local prefix
-  prefix=$(tr '[:upper:]' '[:lower:]' </proc/sys/kernel/hostname | sed -E 's/[^a-z0-9]+/-/g')
-  grep -qE "^$prefix-[0-9a-f]{8}"$'\tup\t' < <(as_keeper services get backup --namespace muster --write-out simple 2>/dev/null)
+# Whether a running process reports its backups as good. usage: is_backup_up PREFIX_OF_ITS_ID
+is_backup_up() {
+  grep -qE "^$1[0-9a-f]{8}"$'\tup\t' < <(as_keeper services get backup --namespace muster --write-out simple 2>/dev/null)
 }
+
+# The id of regular backups begins with the name of their host.
+has_good_backup() { is_backup_up "$(tr '[:upper:]' '[:lower:]' </proc/sys/kernel/hostname | sed -E 's/[^a-z0-9]+/-/g')-"; }
