@@ -38,9 +38,15 @@ as_keeper() (
   exec "$programs/bin/muster" "$@" --endpoints "$endpoints"
 )
 
-# Prints the name under which the keeper is listed.
+host_name() { tr '[:upper:]' '[:lower:]' </proc/sys/kernel/hostname; }
+
+# Prints the name under which the keeper is listed. A keeper replaces a host name that the registry would reject.
 keeper_name() {
-  if [[ $(keeper_command) =~ --host[\ =]([^ ]+) ]]; then echo "${BASH_REMATCH[1]}"; else tr '[:upper:]' '[:lower:]' </proc/sys/kernel/hostname; fi
+  if [[ $(keeper_command) =~ --host[\ =]([^ ]+) ]]; then
+    echo "${BASH_REMATCH[1]}"
+  else
+    host_name | LC_ALL=C grep -xE '[a-z0-9](([a-z0-9_-]|\.[a-z0-9_-])*\.?[a-z0-9])?' || echo host
+  fi
 }
 
 # Keeps the units listed until the next keeper has taken them over. The command that does this ends by itself.
@@ -63,7 +69,7 @@ await_keeper() {
 }
 
 is_keeper_listed() {
-  grep -qwF -- "$(keeper_name)" < <(as_keeper services get keeper --namespace muster --write-out simple 2>/dev/null)
+  grep -qxF -- "$(keeper_name)" < <(as_keeper services get keeper --namespace muster --write-out simple 2>/dev/null | cut -f 1)
 }
 
 # Drains and stops all units, and ends the keeper.
@@ -89,11 +95,14 @@ schedule_backups() {
   [[ $(stat -L -c %U -- "$folder" 2>/dev/null) == muster-backup ]] || hand_over "$folder" muster-backup
   [[ -e $file ]] || sed "$edit" "$programs/conf/keeper/registry-backup.yaml.example" | put 0644 "$file"
   if ! keeper_runs || [[ $file -nt $keeper_data/keeper.pid ]]; then start_keeper; fi
-  await "$1" compgen -G "$folder/muster-*.backup" >/dev/null && return
+  await "$1" has_first_backup "$folder" && return
   as_muster keeper logs registry-backup --lines 10 >&2 || true
-  echo "there is no backup in $folder after $1 s" >&2
+  echo "there is no good backup in $folder after $1 s" >&2
   return 1
 }
+
+# A file alone proves nothing: it can be the backup of a former cluster. usage: has_first_backup DIRECTORY
+has_first_backup() { compgen -G "$1/muster-*.backup" >/dev/null && has_good_backup; }
 
 # The backup program of an older release may not understand the data of a newer one. A stopped unit stays stopped.
 restart_backups() {
@@ -115,4 +124,4 @@ is_backup_up() {
 }
 
 # The id of regular backups begins with the name of their host.
-has_good_backup() { is_backup_up "$(tr '[:upper:]' '[:lower:]' </proc/sys/kernel/hostname | sed -E 's/[^a-z0-9]+/-/g')-"; }
+has_good_backup() { is_backup_up "$(host_name | sed -E 's/[^a-z0-9]+/-/g')-"; }

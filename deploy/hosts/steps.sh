@@ -148,31 +148,29 @@ listens() {
 }
 
 step_test_ports() {
-  local host target reason ports=() problems=()
-  local expected="(expected: each host can connect to ports $1 and $(($1 + 1)) of each host)"
+  local host ports=() problems=()
   for host in "${targets[@]}"; do ports+=("${endpoint[$host]}" "$(raft_port "${endpoint[$host]}")"); done
   together reach "${ports[@]}" -- "${seated[@]}"
-  for host in "${failed[@]}"; do problems+=("$host: its connections cannot be tested: $(errors_of "$host")"); done
-  for host in "${seated[@]}"; do
-    while read -r target reason; do
-      problems+=("$host: cannot connect to $target: $reason $expected; check the firewalls")
-    done <"$work/$host.out"
-  done
+  add_unreached "(expected: each host can connect to ports $1 and $(($1 + 1)) of each host); check the firewalls" "${seated[@]}"
   exec 7>&-
   wait
   refuse "${problems[@]}"
 }
 
 step_test_client_ports() {
-  local host target reason problems=()
+  local problems=()
   together reach "$@" -- "${targets[@]}"
-  for host in "${failed[@]}"; do problems+=("$host: its connections cannot be tested: $(errors_of "$host")"); done
-  for host in "${targets[@]}"; do
-    while read -r target reason; do
-      problems+=("$host: cannot connect to $target: $reason (expected: it reaches each node); check names and firewalls")
-    done <"$work/$host.out"
-  done
+  add_unreached "(expected: it reaches each node); check names and firewalls" "${targets[@]}"
   refuse "${problems[@]}"
+}
+
+# Adds what "reach" has found to the problems of the caller. usage: add_unreached ADVICE HOST...
+add_unreached() {
+  local host target reason
+  for host in "${failed[@]}"; do problems+=("$host: its connections cannot be tested: $(errors_of "$host")"); done
+  for host in "${@:2}"; do
+    while read -r target reason; do problems+=("$host: cannot connect to $target: $reason $1"); done <"$work/$host.out"
+  done
 }
 
 # Only warns, because the cluster does not need these ports.

@@ -296,6 +296,17 @@ final class HostFunctionsIT {
     }
 
     @Test
+    void keeperIsListedOnlyUnderItsWholeName() throws Exception {
+        String listed = "keeper_command() { :; }; as_keeper() { printf 'web-1\\tup\\tdb\\nhost\\tup\\n'; };"
+                + " host_name() { echo '%s'; }; is_keeper_listed";
+
+        succeeds(listed.replace("%s", "web-1"));
+        succeeds(listed.replace("%s", "(none)"));
+        assertThat(run(listed.replace("%s", "web")).code()).isOne();
+        assertThat(run(listed.replace("%s", "db")).code()).isOne();
+    }
+
+    @Test
     void dataFolderThatCannotBeReadIsNotEmpty() throws Exception {
         assertThat(succeeds("survey")).doesNotContain("data ");
 
