@@ -9,7 +9,6 @@ import { path } from './transport.js';
 /** @import { Json, Transport } from './transport.js' */
 /** @typedef {{ deadline: number, signal?: AbortSignal, lane?: 'reserves' }} Call */
 
-const DEFAULT_RESERVE = 600_000;
 const SHORTEST_ATTEMPT = 100;
 
 /** Gets the numbers of one keyspace. */
@@ -37,7 +36,7 @@ export class Keyspace {
     this.#name = name;
     this.#time = time;
     this.#path = path`/v1/keyspaces/${name}`;
-    this.#reserve = new Reserve(time ?? DEFAULT_RESERVE);
+    this.#reserve = new Reserve(time);
     this.#reserves = time === undefined ? undefined : time > 0;
   }
 

@@ -3,6 +3,10 @@
 /** @import { Range } from './guard.js' */
 /** @typedef {Range & { onlyIn?: string }} Unused */
 
+const DEFAULT_TIME = 600_000;
+const INITIAL_SIZE = 600;
+/** A short job would otherwise waste the default time at its peak rate. */
+const MAX_TIMES_USED = 10;
 const MAX_SET_SIZE = 2 ** 30;
 const MAX_SETS = 64;
 const REFILL_BELOW = 0.9;
@@ -19,6 +23,7 @@ export const sizeOf = ({ first, last }) => Number(last - first) + 1;
 export class Reserve {
   size = 0;
   #time;
+  #limit;
   /** @type {Unused[]} */ #sets = [];
   /** Decays exponentially, as does the elapsed time. */
   #used = 0;
@@ -28,9 +33,10 @@ export class Reserve {
   #sizeAfterRequest = 0;
   #pause = SHORTEST_PAUSE;
 
-  /** @param {number} time */
+  /** @param {number} [time] */
   constructor(time) {
-    this.#time = time;
+    this.#time = time ?? DEFAULT_TIME;
+    this.#limit = time === undefined ? 0 : Infinity;
   }
 
   /**
@@ -92,11 +98,13 @@ export class Reserve {
       this.#elapsed = this.#elapsed * weight + AVERAGING_TIME * (1 - weight);
     }
     this.#used++;
+    this.#limit += MAX_TIMES_USED;
     this.#usedAt = now;
   }
 
   #target() {
-    return (this.#time * (this.#used || 1)) / Math.max(this.#elapsed, SHORTEST_SAMPLE);
+    const use = (this.#time * (this.#used || 1)) / Math.max(this.#elapsed, SHORTEST_SAMPLE);
+    return Math.min(use, Math.max(INITIAL_SIZE, this.#limit));
   }
 
   /** @param {Unused[]} sets */

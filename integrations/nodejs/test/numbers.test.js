@@ -25,6 +25,12 @@ test('a burst at the start gets exact, distinct numbers with few writes', async 
   assert.ok((await writes()) < 10);
 });
 
+test('a short job spends about ten times what it uses', async (t) => {
+  const { client, name } = await open(t, { rate: 1000 });
+  for (let taken = 0; taken < 20_000; taken++) await client.nextNumber(name);
+  assert.ok((await client.nextNumbers(name, 1)).first <= 300_000n);
+});
+
 test('without a reserve each number is a write', async (t) => {
   for (const { take, writes } of [await open(t, {}), await open(t, { rate: 1000 }, { reserve: 0 })]) {
     assert.deepEqual((await take(3)).sort(), [0n, 1n, 2n]);

@@ -43,6 +43,14 @@ class ConcurrencyTest(NumbersProgramTest):
             assert len(ledger()) < 40
         """)
 
+    def test_short_job_spends_about_ten_times_what_it_uses(self):
+        self.run_program("""
+            create(rate=1000)
+            take(20_000)
+            client.close()
+            assert muster.Client(timeout=60).next_numbers(name, 1)[0] <= 300_000
+        """)
+
     def test_children_share_no_numbers_before_during_and_after_a_refill(self):
         self.run_program("""
             create(rate=1_000_000)

@@ -16,7 +16,6 @@ from ._runtime import check_process, start_without_waiting
 from ._task import ROUND
 from ._transport import Json, Transport, log, path
 
-DEFAULT_RESERVE = 600.0
 SHORTEST_ATTEMPT = 0.1
 
 
@@ -50,7 +49,7 @@ class Keyspace:
         self._pid = os.getpid()
         self._mutex = _thread.RLock()  # Nothing waits while holding it, so it also suits greenlets.
         self._guard = Guard()
-        self._reserve = Reserve(DEFAULT_RESERVE if seconds is None else seconds)
+        self._reserve = Reserve(seconds)
         self._reserves = None if seconds is None else seconds > 0  # None until the first request has ended.
         self._request = Request(-math.inf)
         self._reported = ""

@@ -5,6 +5,9 @@ import math
 from collections.abc import Iterator
 from operator import length_hint
 
+DEFAULT_SECONDS = 600
+INITIAL_SIZE = 600
+MAX_TIMES_USED = 10  # A short job would otherwise waste the default time at its peak rate.
 MAX_SET_SIZE = 1 << 30
 MAX_SETS = 64
 REFILL_BELOW = 0.9
@@ -20,9 +23,10 @@ class Reserve:
     A signal handler may interrupt `take` and call it again: a number leaves its iterator in one step.
     """
 
-    def __init__(self, seconds: float) -> None:
+    def __init__(self, seconds: float | None) -> None:
         self.size = 0
-        self._seconds = seconds
+        self._seconds = DEFAULT_SECONDS if seconds is None else seconds
+        self._limit = 0.0 if seconds is None else math.inf
         self._sets: tuple[tuple[Iterator[int], str | None], ...] = ()
         self._used = self._elapsed = 0.0  # Both decay exponentially.
         self._used_at = math.inf
@@ -67,10 +71,12 @@ class Reserve:
             self._used *= weight
             self._elapsed = self._elapsed * weight + AVERAGING_TIME * (1 - weight)
         self._used += 1
+        self._limit += MAX_TIMES_USED
         self._used_at = now
 
     def _target(self) -> float:
-        return self._seconds * (self._used or 1) / max(self._elapsed, SHORTEST_SAMPLE)
+        use = self._seconds * (self._used or 1) / max(self._elapsed, SHORTEST_SAMPLE)
+        return use if use <= self._limit else min(use, max(INITIAL_SIZE, self._limit))
 
     def _keep(self, sets: tuple[tuple[Iterator[int], str | None], ...]) -> None:
         self._sets = sets

@@ -14,7 +14,8 @@ import java.time.Duration;
  * <p>The client prefetches ranges of numbers, called key sets. {@link #next} therefore waits for the network only at
  * the start and when the numbers are used faster than new sets arrive. The size of the sets adapts to the usage.
  *
- * <p><b>With a reserve.</b> For a keyspace with a rate, the client holds numbers for ten minutes of its measured use;
+ * <p><b>With a reserve.</b> For a keyspace with a rate, the client holds numbers for ten minutes of its measured use,
+ * and beyond its first set at most ten times as many as the process has used;
  * {@link MusterClient#keyspace(String, Duration)} sets another time, for any keyspace. A reserve is at most an eighth
  * of the available numbers. It outlasts an outage and the session, and with a rate also a restore. Without a rate it
  * is dropped when the client sees a restored or another cluster. Its unused numbers are not returned.
@@ -83,6 +84,21 @@ public interface Keyspace extends AutoCloseable {
      * {@link #next}. Does nothing with a reserve of zero.
      */
     default void prefetch() {}
+
+    /**
+     * Returns a view for the threads of a server, which must not pile up during an outage. If no number is left and no
+     * leader has answered for the request timeout, {@link #next} and {@link #prefetch} of the view fail at once with
+     * {@link MusterException.Reason#UNAVAILABLE}, until the registry answers again. That time counts from the loss of
+     * contact, which the keep-alives of the session reveal, so callers still wait through a failover.
+     *
+     * <p>From now on, the client fills the reserve without waiting for a caller. A reserve of ten minutes or more holds
+     * at least about 1,000 numbers, or fewer if the keyspace has less than 100 million left. A keyspace of 96 bits or
+     * more, which cannot have a rate, gets the default reserve. The view shares the numbers and {@link #close} with
+     * this object.
+     */
+    default Keyspace failFast() {
+        return this;
+    }
 
     /**
      * Fetches a range of consecutive numbers for the caller. Blocks until the registry has issued it. {@link #close}

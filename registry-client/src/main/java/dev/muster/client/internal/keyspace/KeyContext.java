@@ -8,4 +8,9 @@ import java.time.Duration;
 
 /** What all keyspaces of a client share. */
 record KeyContext(
-        EventLoop loop, BlockingCalls blocking, ClientSession session, KeySetRequests requests, Duration timeout) {}
+        EventLoop loop,
+        BlockingCalls blocking,
+        ClientSession session,
+        KeySetRequests requests,
+        LeaderContact contact,
+        Duration timeout) {}

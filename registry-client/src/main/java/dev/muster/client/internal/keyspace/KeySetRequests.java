@@ -13,6 +13,7 @@ import dev.muster.client.internal.session.PendingWrite;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.KeyspacesGrpc;
 import dev.muster.v1.LedgerRequest;
+import dev.muster.v1.LedgerResponse;
 import dev.muster.v1.NextKeySetRequest;
 import dev.muster.v1.NextKeySetResponse;
 import dev.muster.v1.Result;
@@ -36,12 +37,14 @@ final class KeySetRequests {
     private final EventLoop loop;
     private final ClientSession session;
     private final UnaryCalls calls;
+    private final LeaderContact contact;
     private final Map<String, RepeatGuard> guards = new HashMap<>();
 
-    KeySetRequests(EventLoop loop, ClientSession session, UnaryCalls calls) {
+    KeySetRequests(EventLoop loop, ClientSession session, UnaryCalls calls, LeaderContact contact) {
         this.loop = loop;
         this.session = session;
         this.calls = calls;
+        this.contact = contact;
     }
 
     /** Asks for a set that the session holds, and waits as long as the session exists. */
@@ -67,9 +70,26 @@ final class KeySetRequests {
 
     /** Asks for one number outside the session. Begins no retry after the deadline. */
     CompletableFuture<KeySet> singleNumber(String name, long deadline) {
-        NextKeySetRequest request =
-                NextKeySetRequest.newBuilder().setKeyspace(name).setSize(1).build();
-        return repeat(() -> outsideSession(request), KeySetRequests::pauseAfter, deadline);
+        return repeat(() -> oneNumber(name), KeySetRequests::pauseAfter, deadline);
+    }
+
+    /** Asks for a number that nobody uses, unless another request will show whether a leader answers. */
+    void tryLeader(String name) {
+        if (!contact.hasOpenRequests()) {
+            Futures.whenDone(oneNumber(name), (answer, failure) -> {});
+        }
+    }
+
+    private CompletableFuture<NextKeySetResponse> oneNumber(String name) {
+        return outsideSession(
+                NextKeySetRequest.newBuilder().setKeyspace(name).setSize(1).build());
+    }
+
+    /** Reads the state of the keyspace. */
+    CompletableFuture<LedgerResponse> state(String name) {
+        return calls.read(
+                KeyspacesGrpc.getLedgerMethod(),
+                LedgerRequest.newBuilder().setKeyspace(name).setPageSize(1).build());
     }
 
     /** Lets the client see the epoch of the cluster, which a refusal does not name. */
@@ -96,13 +116,12 @@ final class KeySetRequests {
             String name, Supplier<CompletableFuture<NextKeySetResponse>> request) {
         RepeatGuard guard = guards.get(name);
         if (guard != null && guard.isRefusing()) {
-            LedgerRequest read =
-                    LedgerRequest.newBuilder().setKeyspace(name).setPageSize(1).build();
-            return calls.read(KeyspacesGrpc.getLedgerMethod(), read)
-                    .thenAccept(guard::check)
-                    .thenCompose(nothing -> guarded(name, request));
+            return state(name).thenAccept(guard::check).thenCompose(nothing -> guarded(name, request));
         }
+        contact.requestSent();
         return request.get()
+                .whenComplete((answer, failure) ->
+                        contact.requestEnded(failure == null || !isOutage(Futures.unwrap(failure))))
                 .thenCompose(answer ->
                         admits(name, answer) ? CompletableFuture.completedFuture(answer) : guarded(name, request));
     }

@@ -2,6 +2,7 @@
 package dev.muster.client.internal.keyspace;
 
 import dev.muster.client.KeySet;
+import dev.muster.client.KeyspaceInfo;
 import dev.muster.client.MusterException.Reason;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
@@ -11,7 +12,6 @@ import dev.muster.client.internal.session.PendingWrite;
 import dev.muster.v1.NextKeySetRequest;
 import dev.muster.v1.NextKeySetResponse;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -27,14 +27,16 @@ import org.slf4j.LoggerFactory;
  *   <li>A reserve follows the {@link ReserveSizing} and needs no session. Without a rate, it is dropped with its epoch.
  * </ul>
  *
- * <p>Only callers that take numbers cause requests. Confined to the event loop, except for {@link #nextChange} and
+ * <p>Only callers that take numbers cause requests, unless the stock is {@linkplain #keepFilled kept filled}. Confined to the event loop, except for {@link #nextChange} and
  * {@link #lastFailure}.
  */
 final class KeySupply {
     /** An operator may raise the ceiling long before the time that the registry has named. */
     private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
 
-    private static final Duration DEFAULT_RESERVE = Duration.ofMinutes(10);
+    /** From this width on, a keyspace cannot have a rate. */
+    private static final int WIDTH_WITH_EPOCH = 96;
+
     private static final Logger LOG = LoggerFactory.getLogger(KeySupply.class);
 
     private final String name;
@@ -52,6 +54,10 @@ final class KeySupply {
     private boolean wantsReserve;
 
     private boolean hasRate;
+    private boolean isKeptFilled;
+    /** Whether the range of the keyspace has to be read for {@link #keepFilled}. */
+    private boolean lacksRange;
+
     private boolean fetching;
     private boolean closed;
     /** Completes when the last request in the session is answered, and its set is in the stock. */
@@ -64,7 +70,7 @@ final class KeySupply {
         this.session = context.session();
         this.requests = context.requests();
         this.wantsReserve = reserve != null;
-        this.reserveSizing = new ReserveSizing(Objects.requireNonNullElse(reserve, DEFAULT_RESERVE));
+        this.reserveSizing = new ReserveSizing(reserve);
     }
 
     /** Completes when a waiting caller should check again, and fails if the registry refuses numbers. */
@@ -76,6 +82,45 @@ final class KeySupply {
     @Nullable
     Throwable lastFailure() {
         return lastFailure;
+    }
+
+    /** Fills the stock now and after each outage without a caller, and gives it the initial size for a server. */
+    void keepFilled() {
+        if (!isKeptFilled) {
+            isKeptFilled = true;
+            lacksRange = true;
+            readRange();
+            fetch();
+        }
+    }
+
+    /** The leader answers. A keyspace that has refused numbers is asked again only for a caller. */
+    void keepAliveAcknowledged() {
+        Throwable failure = lastFailure;
+        if (isKeptFilled && (failure == null || KeySetRequests.isOutage(failure))) {
+            readRange();
+            fetch();
+        }
+        signal(null);
+    }
+
+    private void readRange() {
+        if (!lacksRange || closed) {
+            return;
+        }
+        lacksRange = false;
+        Futures.whenDone(requests.state(name), (state, failure) -> {
+            if (state == null) {
+                lacksRange = true;
+                return;
+            }
+            KeyspaceInfo info = KeyspaceMapper.keyspaceInfo(state.getKeyspace());
+            reserveSizing.sizeForServer(info.max()
+                    .toBigInteger()
+                    .subtract(info.next().orElse(info.max()).toBigInteger()));
+            wantsReserve |= info.width() >= WIDTH_WITH_EPOCH;
+            fetch();
+        });
     }
 
     /** Fetches a set, if one is due and none is being fetched. */
@@ -190,6 +235,10 @@ final class KeySupply {
         measure();
         lastFailure = null;
         finish(null);
+        if (isKeptFilled && inSession) {
+            // The first set comes from the session, before the client knows of a rate.
+            fetch();
+        }
     }
 
     private void failed(Throwable failure) {

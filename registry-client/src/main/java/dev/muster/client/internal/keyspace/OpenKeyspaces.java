@@ -24,7 +24,9 @@ public final class OpenKeyspaces implements HomeCluster.Listener {
 
     public OpenKeyspaces(
             EventLoop loop, BlockingCalls blocking, ClientSession session, UnaryCalls calls, Duration timeout) {
-        context = new KeyContext(loop, blocking, session, new KeySetRequests(loop, session, calls), timeout);
+        LeaderContact contact = new LeaderContact(loop, session);
+        context = new KeyContext(
+                loop, blocking, session, new KeySetRequests(loop, session, calls, contact), contact, timeout);
     }
 
     /** Returns the keyspace for a further holder. Without {@code reserve}, only a keyspace with a rate has one. */

@@ -75,7 +75,7 @@ public final class PrefetchedKeys implements Keyspace, SessionListener {
                 return buffer.longKey(index);
             }
         }
-        return awaitKey(context.timeout()).toLong();
+        return awaitKey(new Wait(context.timeout(), false)).toLong();
     }
 
     @Override
@@ -85,9 +85,24 @@ public final class PrefetchedKeys implements Keyspace, SessionListener {
 
     @Override
     public Key next(Duration limit) {
-        Objects.requireNonNull(limit, "timeout");
+        return next(new Wait(Objects.requireNonNull(limit, "timeout"), false));
+    }
+
+    Key next(Wait wait) {
         Key key = poll();
-        return key == null ? awaitKey(limit) : key;
+        return key == null ? awaitKey(wait) : key;
+    }
+
+    @Override
+    public Keyspace failFast() {
+        checkOpen();
+        loop.execute(() -> {
+            context.contact().watch();
+            if (prefetches) {
+                supply.keepFilled();
+            }
+        });
+        return new FailFastKeys(this, context.timeout());
     }
 
     /** Like {@link #next}, without waiting. If no number is available, it returns null and fetches a set. */
@@ -97,9 +112,13 @@ public final class PrefetchedKeys implements Keyspace, SessionListener {
 
     @Override
     public void prefetch() {
+        prefetch(new Wait(context.timeout(), false));
+    }
+
+    void prefetch(Wait wait) {
         checkOpen();
         if (prefetches) {
-            awaitStock(loop.nanoTime() + context.timeout().toNanos(), context.timeout());
+            awaitStock(loop.nanoTime() + wait.limit().toNanos(), wait);
         }
     }
 
@@ -158,15 +177,16 @@ public final class PrefetchedKeys implements Keyspace, SessionListener {
 
     // ---- waiting ----------------------------------------------------------------------------------------------------
 
-    private Key awaitKey(Duration limit) {
-        long deadline = loop.nanoTime() + limit.toNanos();
+    /** How long a caller waits. With {@code failsFast}, at most until no leader has answered for the request timeout. */
+    record Wait(Duration limit, boolean failsFast) {}
+
+    private Key awaitKey(Wait wait) {
+        long deadline = loop.nanoTime() + wait.limit().toNanos();
         if (!prefetches) {
-            checkOpen();
-            return await(context.requests().singleNumber(name, deadline), deadline, limit)
-                    .first();
+            return awaitSingleNumber(deadline, wait);
         }
         while (true) {
-            awaitStock(deadline, limit);
+            awaitStock(deadline, wait);
             Key key = poll();
             if (key != null) {
                 return key;
@@ -174,32 +194,73 @@ public final class PrefetchedKeys implements Keyspace, SessionListener {
         }
     }
 
-    private void awaitStock(long deadline, Duration limit) {
+    private Key awaitSingleNumber(long deadline, Wait wait) {
+        checkOpen();
+        if (patience(wait) <= 0) {
+            // One request at a time finds out whether the outage has ended. Its number is a gap.
+            loop.execute(() -> context.requests().tryLeader(name));
+            throw outage(null);
+        }
+        return await(context.requests().singleNumber(name, deadline), deadline, wait)
+                .first();
+    }
+
+    /** Returns the nanoseconds after which an outage ends this wait. */
+    private long patience(Wait wait) {
+        return wait.failsFast()
+                ? context.timeout().minus(context.contact().silence()).toNanos()
+                : Long.MAX_VALUE;
+    }
+
+    private void awaitStock(long deadline, Wait wait) {
         for (CompletableFuture<Void> change = supply.nextChange(); !hasStockOrFetches(); change = supply.nextChange()) {
-            await(change, deadline, limit);
+            await(change, deadline, wait);
         }
     }
 
-    private <T> T await(CompletableFuture<T> future, long deadline, Duration limit) {
+    private <T> T await(CompletableFuture<T> future, long deadline, Wait wait) {
         if (loop.inLoop()) {
             throw new IllegalStateException(
                     "no prefetched number is available, and waiting on the client's I/O thread would never"
                             + " end (expected: a call from another thread)");
         }
         try {
-            return future.get(Math.max(0, deadline - loop.nanoTime()), TimeUnit.NANOSECONDS);
+            return get(future, deadline, wait);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new MusterException(
                     Reason.UNAVAILABLE, Fate.NOT_APPLIED, "interrupted while waiting for a number", 0, e);
         } catch (TimeoutException e) {
-            throw noNumber(limit, supply.lastFailure(), e);
+            throw patience(wait) <= 0 ? outage(e) : noNumber(wait.limit(), supply.lastFailure(), e);
         } catch (ExecutionException e) {
             Throwable failure = Objects.requireNonNullElse(e.getCause(), e);
             throw KeySetRequests.isOutage(failure)
-                    ? noNumber(limit, failure, failure)
+                    ? noNumber(wait.limit(), failure, failure)
                     : Futures.withCallerStack(failure);
         }
+    }
+
+    private <T> T get(CompletableFuture<T> future, long deadline, Wait wait)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        while (true) {
+            long remaining = deadline - loop.nanoTime();
+            long patience = patience(wait);
+            try {
+                return future.get(Math.max(0, Math.min(remaining, patience)), TimeUnit.NANOSECONDS);
+            } catch (TimeoutException e) {
+                // An answer of the leader renews the patience.
+                if (remaining <= patience || patience(wait) <= 0) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private MusterException outage(@Nullable Throwable cause) {
+        String detail = "no number of keyspace " + name + " is left in this process, and no leader has answered for "
+                + context.contact().silence().toSeconds() + " s"
+                + context.session().lastErrorSuffix();
+        return new MusterException(Reason.UNAVAILABLE, Fate.NOT_APPLIED, detail, 0, cause);
     }
 
     private MusterException noNumber(Duration limit, @Nullable Throwable lastFailure, Throwable cause) {
@@ -219,7 +280,7 @@ public final class PrefetchedKeys implements Keyspace, SessionListener {
 
     @Override
     public void keepAliveAcknowledged() {
-        supply.signal(null);
+        supply.keepAliveAcknowledged();
     }
 
     @Override

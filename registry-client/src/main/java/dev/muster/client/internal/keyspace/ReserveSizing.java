@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.client.internal.keyspace;
 
+import java.math.BigInteger;
 import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Measures the use of a keyspace, and decides when and by how much its reserve is refilled. The measurement covers only
- * seconds, so that the reserve follows a rising load at once. After a peak the stock simply lasts longer. Confined to
- * the event loop.
+ * seconds, so that the reserve follows a rising load at once. After a peak the stock simply lasts longer. A default
+ * reserve is also limited by what the process has used, because a short job would otherwise waste ten minutes of its
+ * peak rate. Confined to the event loop.
  */
 final class ReserveSizing {
     /** The largest set that the registry issues for a reserve. */
@@ -15,11 +19,20 @@ final class ReserveSizing {
     static final int MAX_SETS = 256;
     static final Duration SCARCITY_PAUSE = Duration.ofSeconds(5);
 
+    private static final Duration DEFAULT_RESERVE = Duration.ofMinutes(10);
+    private static final int MAX_TIMES_USED = 10;
+    /** For a server that is idle when an outage begins. */
+    private static final int SERVER_SIZE = 1_000;
+    /** Each start wastes the initial size, and the keyspace has to last for this many. */
+    private static final int SERVER_STARTS = 100_000;
+
     private static final double REFILL_BELOW = 0.9;
     private static final long MIN_WINDOW_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long MAX_WINDOW_NANOS = Duration.ofSeconds(5).toNanos();
 
     private final long reserveNanos;
+    private final boolean isDefault;
+    private int initialSize;
     private KeyStock.Level level = new KeyStock.Level(0, 0, 0);
     private long measuredNanos;
     private long windowNanos;
@@ -29,8 +42,20 @@ final class ReserveSizing {
     private long scarceNanos;
     private long stockWhenScarce = Long.MAX_VALUE;
 
-    ReserveSizing(Duration reserve) {
-        reserveNanos = reserve.toNanos();
+    /** Without {@code reserve}, the default applies. */
+    ReserveSizing(@Nullable Duration reserve) {
+        reserveNanos = Objects.requireNonNullElse(reserve, DEFAULT_RESERVE).toNanos();
+        isDefault = reserve == null;
+        initialSize = reserveNanos == 0 ? 1 : KeySetSizing.MIN_SIZE;
+    }
+
+    /** Raises the initial size as far as the remaining numbers allow, unless the user has shortened the reserve. */
+    void sizeForServer(BigInteger remaining) {
+        if (reserveNanos >= DEFAULT_RESERVE.toNanos()) {
+            BigInteger affordable = remaining.divide(BigInteger.valueOf(SERVER_STARTS));
+            initialSize = Math.max(
+                    initialSize, affordable.min(BigInteger.valueOf(SERVER_SIZE)).intValue());
+        }
     }
 
     /** Records the level. Time without stock does not count, because nobody could take a number then. */
@@ -50,7 +75,8 @@ final class ReserveSizing {
     /** Returns how many numbers to ask for at the last measurement; 0 for no request. */
     int wanted() {
         double use = takenInWindow * reserveNanos / Math.max(MIN_WINDOW_NANOS, windowNanos);
-        long target = Math.max(reserveNanos == 0 ? 1 : KeySetSizing.MIN_SIZE, (long) use);
+        double limit = isDefault ? (double) MAX_TIMES_USED * level.taken() : Double.POSITIVE_INFINITY;
+        long target = Math.max(initialSize, (long) Math.min(use, limit));
         long stock = level.remaining();
         boolean pauses = stock > stockWhenScarce / 2 && measuredNanos - scarceNanos < SCARCITY_PAUSE.toNanos();
         boolean isFull = stock >= target * REFILL_BELOW || level.sets() >= MAX_SETS;

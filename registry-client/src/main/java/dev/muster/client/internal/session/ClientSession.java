@@ -13,6 +13,7 @@ import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
 import dev.muster.client.internal.mapping.MessageMapper;
+import dev.muster.client.internal.mapping.Retry;
 import dev.muster.client.internal.routing.Route;
 import dev.muster.client.internal.routing.Router;
 import dev.muster.client.internal.routing.Times;
@@ -299,6 +300,7 @@ public final class ClientSession {
         Route route = router.routeSession(traffic);
         generation = id == 0 ? 1 : generation + 1;
         lease.helloSent();
+        listeners.forEach(SessionListener::renewalSent);
         errorAfterKeepAlive = null;
         members = List.of();
         NodeStream<ClientFrame, EncodedServerFrame> opened =
@@ -418,6 +420,9 @@ public final class ClientSession {
         stream = null;
         requests.streamEnded();
         monitor.failed(ConnectionMonitor.Stream.SESSION, from.address(), failure);
+        if (!Retry.HEDGED_CALL.isRetryable(failure.exception(from.address()).reason())) {
+            listeners.forEach(SessionListener::renewalRejected);
+        }
         // The end of an open stream may only mean that its token is older than the one of the next stream.
         boolean refused = phase == Phase.CONNECTING && failure.isRefusal() && failures.isRefusedEverywhere();
         phase = Phase.BACKING_OFF;
@@ -499,6 +504,7 @@ public final class ClientSession {
             to.expectFrameWithin(interval);
         }
         lease.keepAliveSent();
+        listeners.forEach(SessionListener::renewalSent);
         to.send(ClientFrame.newBuilder()
                 .setKeepAlive(true)
                 .setAckBelow(requests.ackBelow())

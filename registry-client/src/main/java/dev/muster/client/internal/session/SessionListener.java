@@ -10,6 +10,12 @@ public interface SessionListener {
     /** The session was lost, with everything registered in it. */
     void sessionLost();
 
+    /** The client has sent a hello or a keep-alive, which an acknowledgement has to follow. */
+    default void renewalSent() {}
+
+    /** A node has ended the stream for another reason than the lack of a leader, such as a quota. */
+    default void renewalRejected() {}
+
     /** The registry acknowledged a keep-alive. */
     default void keepAliveAcknowledged() {}
 

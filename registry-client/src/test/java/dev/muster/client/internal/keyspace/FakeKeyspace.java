@@ -27,12 +27,18 @@ final class FakeKeyspace extends KeyspacesGrpc.KeyspacesImplBase {
     volatile long epoch = FakeSession.EPOCH;
     volatile long rate;
     volatile int width = 63;
+    volatile long max = Long.MAX_VALUE;
     volatile @Nullable Error refusal;
+    /** Whether requests for key sets get no answer. */
+    volatile boolean stalls;
 
     @Override
     public void nextKeySet(NextKeySetRequest request, StreamObserver<NextKeySetResponse> out) {
         Error error = refusal;
         requests.add(request);
+        if (stalls) {
+            return;
+        }
         if (error != null) {
             out.onError(ErrorStatus.of(error));
             return;
@@ -48,6 +54,7 @@ final class FakeKeyspace extends KeyspacesGrpc.KeyspacesImplBase {
                 .setKeyspace(Keyspace.newBuilder()
                         .setName(request.getKeyspace())
                         .setWidth(width)
+                        .setMax(number(max))
                         .setNext(number(mark.get())))
                 .build());
         out.onCompleted();

@@ -3,11 +3,12 @@ package dev.muster.client.internal.keyspace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.math.BigInteger;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class ReserveSizingTest {
-    private final ReserveSizing sizing = new ReserveSizing(Duration.ofMinutes(10));
+    private ReserveSizing sizing = new ReserveSizing(Duration.ofMinutes(10));
     private long now;
     private long taken;
     private long stock;
@@ -53,6 +54,31 @@ class ReserveSizingTest {
         assertThat(sizing.wanted()).isEqualTo(ReserveSizing.MAX_SIZE);
         sizing.measure(new KeyStock.Level(1_000_000_000, 5, ReserveSizing.MAX_SETS), 0);
         assertThat(sizing.wanted()).isZero();
+    }
+
+    @Test
+    void aDefaultReserveIsAtMostTenTimesWhatWasUsed() {
+        sizing = new ReserveSizing(null);
+        for (int second = 0; second < 70; second++) {
+            run(1, 100, Integer.MAX_VALUE);
+            assertThat(stock).isLessThanOrEqualTo(Math.max(KeySetSizing.MIN_SIZE, 10 * taken));
+        }
+        assertThat(stock).isBetween(50_000L, 60_000L);
+    }
+
+    @Test
+    void aServerBeginsWithAThousandNumbersIfThereIsRoom() {
+        assertThat(initialSize(null, Integer.MAX_VALUE)).isEqualTo(1_000);
+        assertThat(initialSize(Duration.ofHours(1), Long.MAX_VALUE)).isEqualTo(1_000);
+        assertThat(initialSize(null, 10_000_000)).isEqualTo(100);
+        assertThat(initialSize(null, 999_999)).isEqualTo(KeySetSizing.MIN_SIZE);
+        assertThat(initialSize(Duration.ofMinutes(1), Long.MAX_VALUE)).isEqualTo(KeySetSizing.MIN_SIZE);
+    }
+
+    private static int initialSize(Duration reserve, long remaining) {
+        ReserveSizing server = new ReserveSizing(reserve);
+        server.sizeForServer(BigInteger.valueOf(remaining));
+        return server.wanted();
     }
 
     private void run(int seconds, int perSecond, int largestSet) {

@@ -70,7 +70,19 @@ class ReserveTest {
         node.kill();
         muster.loop.skip(MINUTE);
 
-        assertThat(take(keys, 8_000)).startsWith(18L).endsWith(8_017L);
+        assertThat(take(keys, 159)).startsWith(18L).endsWith(176L);
+    }
+
+    @Test
+    void aShortJobSpendsAboutTenTimesWhatItUses() {
+        registry.rate = 1_000;
+        Keyspace keys = muster.client.keyspace("invoice");
+        CompletableFuture<List<Long>> job = CompletableFuture.supplyAsync(() -> take(keys, 20_000));
+        issue(session());
+        done(job);
+        muster.advanceAndAwaitAnswers(PrefetchedKeys.REVIEW_DELAY, 0);
+
+        assertThat(registry.mark.get()).isBetween(20_000L, 300_000L);
     }
 
     @Test

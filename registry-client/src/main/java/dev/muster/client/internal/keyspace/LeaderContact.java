@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.keyspace;
+
+import dev.muster.client.internal.loop.EventLoop;
+import dev.muster.client.internal.session.ClientSession;
+import dev.muster.client.internal.session.SessionListener;
+import java.time.Duration;
+import java.util.OptionalLong;
+
+/**
+ * Knows for how long the client has waited for a leader. The keep-alives of the session reveal an outage while nobody
+ * asks for numbers. While a request for a key set is open, only the answer to such a request ends the wait, because a
+ * leader can acknowledge keep-alives although it cannot commit.
+ *
+ * <p>Confined to the event loop, except for {@link #silence}.
+ */
+final class LeaderContact implements SessionListener {
+    private final EventLoop loop;
+    private final ClientSession session;
+
+    private volatile OptionalLong waitsSinceNanos = OptionalLong.empty();
+    private int openRequests;
+    private boolean watches;
+
+    LeaderContact(EventLoop loop, ClientSession session) {
+        this.loop = loop;
+        this.session = session;
+    }
+
+    /** Opens the session and begins to measure. Without keep-alives, nothing would end the wait of a failed request. */
+    void watch() {
+        if (!watches) {
+            watches = true;
+            session.addListener(this);
+            session.open();
+            if (!session.isOpen() || hasOpenRequests()) {
+                beginWait();
+            }
+        }
+    }
+
+    /** Returns for how long no leader has answered; zero if no answer is due. Thread-safe. */
+    Duration silence() {
+        OptionalLong since = waitsSinceNanos;
+        return since.isEmpty() ? Duration.ZERO : Duration.ofNanos(loop.nanoTime() - since.getAsLong());
+    }
+
+    boolean hasOpenRequests() {
+        return openRequests > 0;
+    }
+
+    void requestSent() {
+        openRequests++;
+        beginWait();
+    }
+
+    /** A refusal is an answer, too. */
+    void requestEnded(boolean answered) {
+        openRequests--;
+        if (answered) {
+            waitsSinceNanos = OptionalLong.empty();
+        }
+        if (hasOpenRequests()) {
+            beginWait();
+        }
+    }
+
+    @Override
+    public void renewalSent() {
+        beginWait();
+    }
+
+    @Override
+    public void renewalRejected() {
+        keepAliveAcknowledged();
+    }
+
+    @Override
+    public void keepAliveAcknowledged() {
+        if (!hasOpenRequests()) {
+            waitsSinceNanos = OptionalLong.empty();
+        }
+    }
+
+    @Override
+    public void sessionLost() {}
+
+    @Override
+    public void clientClosed() {}
+
+    private void beginWait() {
+        if (watches && waitsSinceNanos.isEmpty()) {
+            waitsSinceNanos = OptionalLong.of(loop.nanoTime());
+        }
+    }
+}
