@@ -576,6 +576,8 @@
         <module>integrations/tests/bridge-orbitz-client</module>
         <module>integrations/tests/spring-jpa</module>
         <module>integrations/tests/spring-jpa/3</module>
+        <module>integrations/tests/spring-jpa/web</module>
+        <module>integrations/tests/spring-gateway</module>
         <module>benchmarks/eureka</module>
         <module>examples</module>
       </modules>

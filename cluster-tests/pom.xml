@@ -259,6 +259,32 @@
         </dependency>
         <dependency>
           <groupId>dev.muster</groupId>
+          <artifactId>spring-jpa-web</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>dev.muster</groupId>
+          <artifactId>spring-gateway</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>dev.muster</groupId>
           <artifactId>bridge-spring-2-clients</artifactId>
           <version>${project.version}</version>
           <type>pom</type>

@@ -135,6 +135,12 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- Only to find the entities of Spring Data. -->
+      <groupId>org.springframework.data</groupId>
+      <artifactId>spring-data-commons</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>jakarta.persistence</groupId>
       <artifactId>jakarta.persistence-api</artifactId>
       <scope>provided</scope>

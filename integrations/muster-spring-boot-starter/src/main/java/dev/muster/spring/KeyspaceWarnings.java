@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.spring;
 
+import dev.muster.client.KeyspaceDetails;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import java.time.Duration;
@@ -9,10 +10,12 @@ import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Reads the state of the application's keyspaces in the background, so that no health call waits. Thread-safe. */
 final class KeyspaceWarnings implements AutoCloseable {
     private final MusterClient client;
+    private final IdReport ids;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread created = new Thread(task, "muster-keyspaces");
         created.setDaemon(true);
@@ -20,13 +23,14 @@ final class KeyspaceWarnings implements AutoCloseable {
     });
     private volatile List<String> current = List.of();
 
-    KeyspaceWarnings(MusterClient client, Duration pause) {
+    KeyspaceWarnings(MusterClient client, IdReport ids, Duration pause) {
         this.client = client;
+        this.ids = ids;
         var unused = thread.scheduleWithFixedDelay(this::refresh, 0, pause.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     List<String> current() {
-        return current;
+        return Stream.concat(ids.problems().stream(), current.stream()).toList();
     }
 
     synchronized void refresh() {
@@ -37,7 +41,9 @@ final class KeyspaceWarnings implements AutoCloseable {
 
     private Optional<String> warning(String name) {
         try {
-            return client.keyspaces().details(name).warning();
+            KeyspaceDetails details = client.keyspaces().details(name);
+            ids.check(details);
+            return details.warning();
         } catch (MusterException e) {
             return Optional.of("keyspace " + name + " cannot be read: " + e.getMessage());
         }

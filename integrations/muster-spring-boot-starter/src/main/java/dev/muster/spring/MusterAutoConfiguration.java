@@ -83,6 +83,18 @@ public class MusterAutoConfiguration {
         return new HealthReports(beans, application, HEALTH_PAUSE);
     }
 
+    /** Collects the problems of {@code @MusterId}. */
+    @Bean
+    IdReport musterIdReport() {
+        return new IdReport();
+    }
+
+    /** Reports each {@code @MusterId} that nothing reads. */
+    @Bean
+    AnnotatedIds musterAnnotatedIds(ApplicationContext context, IdReport report) {
+        return new AnnotatedIds(context, report);
+    }
+
     /** The name resolver, if muster-grpc is on the class path. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(MusterNameResolverProvider.class)
@@ -109,8 +121,8 @@ public class MusterAutoConfiguration {
     @ConditionalOnExpression(SHOWS_HEALTH)
     static class HealthOfBoot3 {
         @Bean
-        KeyspaceWarnings musterKeyspaceWarnings(MusterClient client) {
-            return new KeyspaceWarnings(client, KEYSPACE_PAUSE);
+        KeyspaceWarnings musterKeyspaceWarnings(MusterClient client, IdReport ids) {
+            return new KeyspaceWarnings(client, ids, KEYSPACE_PAUSE);
         }
 
         @Bean
@@ -131,8 +143,8 @@ public class MusterAutoConfiguration {
     @ConditionalOnExpression(SHOWS_HEALTH)
     static class HealthOfBoot4 {
         @Bean
-        KeyspaceWarnings musterKeyspaceWarnings(MusterClient client) {
-            return new KeyspaceWarnings(client, KEYSPACE_PAUSE);
+        KeyspaceWarnings musterKeyspaceWarnings(MusterClient client, IdReport ids) {
+            return new KeyspaceWarnings(client, ids, KEYSPACE_PAUSE);
         }
 
         @Bean

@@ -13,7 +13,8 @@ import org.hibernate.annotations.IdGeneratorType;
  * Hibernate 6.6 or 7.
  *
  * <p>The id is a {@code long}, an {@code int}, one of their wrappers, a {@code BigInteger} or a decimal {@code String}.
- * A number that does not fit fails the insert. The first numbers are fetched when Hibernate starts.
+ * It is never 0. The first numbers are fetched when Hibernate starts, and a keyspace that does not suit the id is
+ * reported then. Inserts wait as {@link dev.muster.client.Keyspace#failFast} describes.
  */
 @Documented
 @IdGeneratorType(MusterIdGenerator.class)

@@ -5,18 +5,18 @@ import dev.muster.client.Key;
 import dev.muster.client.Keyspace;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
+import dev.muster.spring.IdReport;
 import dev.muster.spring.MusterIdProperties;
 import java.lang.reflect.Field;
 import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.math.BigInteger;
-import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.WeakHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.hibernate.MappingException;
@@ -50,9 +50,7 @@ public final class MusterIdGenerator
             String.class,
             keyspace -> keyspace.next().toString());
 
-    /** The clients that have waited in vain, so that an outage delays the start once, and not for each entity. */
-    private static final Set<MusterClient> UNANSWERED =
-            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+    private static final Set<Object> ZEROS = Set.of(0L, 0, BigInteger.ZERO, "0");
 
     private transient @Nullable BeanFactory beans;
     private transient @Nullable Supplier<Object> ids;
@@ -72,8 +70,12 @@ public final class MusterIdGenerator
         }
         BeanFactory factory = beans;
         if (factory != null) {
+            IdReport report = factory.getBeanProvider(IdReport.class).getIfAvailable(IdReport::new);
+            report.add(member, type, annotation.value());
             factory.getBeanProvider(MusterClient.class).ifAvailable(client -> {
                 Keyspace keyspace = open(annotation.value(), client, factory);
+                report.check(annotation.value(), client);
+                prefetch(keyspace);
                 ids = () -> next.apply(keyspace);
             });
         }
@@ -94,18 +96,19 @@ public final class MusterIdGenerator
                 .flatMap(properties -> properties.reserveOf(name))
                 .map(reserve -> client.keyspace(name, reserve))
                 .orElseGet(() -> client.keyspace(name));
+        // An insert that waits holds a connection of the pool. A mock in a test of the application returns no view.
+        return Objects.requireNonNullElse(keyspace.failFast(), keyspace);
+    }
+
+    private static void prefetch(Keyspace keyspace) {
         try {
-            if (!UNANSWERED.contains(client)) {
-                keyspace.prefetch();
-            }
+            keyspace.prefetch();
         } catch (MusterException e) {
-            if (e.reason() == MusterException.Reason.UNAVAILABLE
-                    || e.reason() == MusterException.Reason.UNKNOWN_OUTCOME) {
-                UNANSWERED.add(client);
-            }
-            LOG.warn("keyspace {} gives no ids yet, and inserts fail while that lasts: {}", name, e.getMessage());
+            LOG.warn(
+                    "keyspace {} gives no ids yet, and inserts fail while that lasts: {}",
+                    keyspace.name(),
+                    e.getMessage());
         }
-        return keyspace;
     }
 
     @Override
@@ -116,7 +119,9 @@ public final class MusterIdGenerator
                     + " has no client (expected: a bean of the type MusterClient,"
                     + " and a SpringBeanContainer in hibernate.resource.beans.container, as Spring Boot sets it)");
         }
-        return ids.get();
+        // Hibernate and Spring Data take an entity with the id 0 for a new one, and would insert it again.
+        Object id = ids.get();
+        return ZEROS.contains(id) ? ids.get() : id;
     }
 
     @Override

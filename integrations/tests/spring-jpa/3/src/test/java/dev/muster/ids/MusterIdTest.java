@@ -3,35 +3,56 @@ package dev.muster.ids;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.muster.client.Key;
 import dev.muster.client.KeyspaceSpec;
+import dev.muster.client.KeyspaceUpdate;
 import dev.muster.client.Keyspaces;
 import dev.muster.junit.MusterExtension;
 import dev.muster.spring.jpa.MusterId;
+import dev.muster.support.FreePorts;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
 import jakarta.persistence.MappedSuperclass;
 import java.math.BigInteger;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.data.relational.core.mapping.RelationalMappingContext;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 
 @Tag("system")
+@ExtendWith(OutputCaptureExtension.class)
 final class MusterIdTest {
     @RegisterExtension
     static final MusterExtension muster = new MusterExtension();
 
     @EnableAutoConfiguration
-    static class Application {}
+    static class Application {
+        @Bean
+        @ConditionalOnProperty("visits")
+        RelationalMappingContext visits() {
+            RelationalMappingContext mapping = new RelationalMappingContext();
+            mapping.setInitialEntitySet(Set.of(Visit.class));
+            return mapping;
+        }
+    }
 
     @Entity(name = "Bill")
     static class Bill {
@@ -86,8 +107,75 @@ final class MusterIdTest {
     @Entity(name = "Refund")
     static class Refund extends Base<Long> {}
 
+    @Entity(name = "Pet")
+    static class Pet {
+        @Id
+        @MusterId("pet")
+        int id;
+
+        @MusterId("tag")
+        Long tag;
+    }
+
+    /** An entity of Spring Data JDBC. */
+    static class Visit {
+        @org.springframework.data.annotation.Id
+        @MusterId("visit")
+        Long id;
+    }
+
+    @Entity(name = "Owner")
+    static class Owner {
+        @Id
+        @MusterId("owner")
+        long id;
+    }
+
     @Test
-    void idsOfEachTypeComeFromTheirKeyspaces() {
+    void wrongIdsAreReportedAtTheStartUntilTheyAreRepaired(CapturedOutput log) throws Exception {
+        Keyspaces keyspaces = muster.client().keyspaces();
+        keyspaces.create(KeyspaceSpec.of("pet"));
+        String[] repairable = {"'muster keys update pet --max 2147483647'", "'muster keys update pet --rate auto'"};
+        String[] unread = {"Pet.tag has no effect", "Visit.id has no effect"};
+        try (ConfigurableApplicationContext application = run(List.of(Pet.class), "--visits=true")) {
+            assertThat(log.getAll()).contains(repairable).contains(unread).doesNotContain("Pet.id has no effect");
+            assertThat(health(application)).contains(repairable).contains(unread);
+            assertThat(insert(application, new Pet())).isEqualTo(1);
+
+            keyspaces.update(
+                    "pet", KeyspaceUpdate.none().max(Key.of(Integer.MAX_VALUE)).rate(1));
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(health(application))
+                            .doesNotContain(repairable)
+                            .contains(unread));
+        }
+    }
+
+    @Test
+    void anIdleApplicationHoldsAThousandIdsAndSkipsZero(CapturedOutput log) {
+        Keyspaces keyspaces = muster.client().keyspaces();
+        keyspaces.create(KeyspaceSpec.of("owner").start(Key.of(0)).rate(1_000));
+        try (ConfigurableApplicationContext application = run(List.of(Owner.class))) {
+            await().until(() -> keyspaces.details("owner").info().next().equals(Optional.of(Key.of(1_000))));
+
+            assertThat(insert(application, new Owner())).isEqualTo(1L);
+            assertThat(log.getAll()).doesNotContain("@MusterId", "keyspace owner");
+        }
+    }
+
+    @Test
+    void aStartWithoutTheRegistryWaitsOnceAndInsertsFailAtOnce(CapturedOutput log) {
+        try (ConfigurableApplicationContext application = run(
+                List.of(Bill.class, Owner.class),
+                "--muster.endpoints=127.0.0.1:" + FreePorts.next(),
+                "--muster.request-timeout=1s")) {
+            assertThat(log.getAll()).contains("keyspace bill are not checked", "keyspace owner are not checked");
+            assertThatThrownBy(() -> insert(application, new Owner())).hasMessageContaining("no leader has answered");
+        }
+    }
+
+    @Test
+    void idsOfEachTypeComeFromTheirKeyspaces(CapturedOutput log) {
         Keyspaces keyspaces = muster.client().keyspaces();
         keyspaces.create(KeyspaceSpec.of("bill").start(Key.of(1_000)).rate(1_000));
         keyspaces.create(KeyspaceSpec.of("ticket").start(Key.of(Integer.MAX_VALUE)));
@@ -107,6 +195,9 @@ final class MusterIdTest {
             assertThat(insert(application, new Ticket())).isEqualTo(Integer.MAX_VALUE);
             assertThatThrownBy(() -> insert(application, new Ticket())).hasMessageContaining("31 bits");
 
+            assertThat(log.getAll())
+                    .contains("'muster keys create late --rate auto")
+                    .doesNotContain("has no effect");
             assertThatThrownBy(() -> insert(application, new Voucher())).hasMessageContaining("NOT_FOUND");
             keyspaces.create(KeyspaceSpec.of("late").start(Key.of(7)));
             assertThat(insert(application, new Voucher())).isEqualTo("7");
@@ -140,6 +231,17 @@ final class MusterIdTest {
                 PersistenceManagedTypes.of(entities.stream().map(Class::getName).toArray(String[]::new));
         application.addInitializers(context -> context.getBeanFactory().registerSingleton("entities", types));
         return application.run(arguments);
+    }
+
+    /** Spring Boot 3 and 4 have the indicator in different packages. */
+    private static String health(ConfigurableApplicationContext application) throws ReflectiveOperationException {
+        Object indicator = application.getBean("musterHealthIndicator");
+        return indicator
+                .getClass()
+                .getInterfaces()[0]
+                .getMethod("health")
+                .invoke(indicator)
+                .toString();
     }
 
     private static Object insert(ConfigurableApplicationContext application, Object entity) {
