@@ -30,7 +30,8 @@ public final class LossesCommand {
     @Command(
             name = "ls",
             header = "Lists the lost instances, the newest first.",
-            description = "An instance is lost if it expired or crashed within the last day, and has not returned. "
+            description = "An instance is lost if it has expired or crashed, and has not returned. A loss counts for "
+                    + "a day, or for as long as it leaves its service without instances. "
                     + "Lists all namespaces, unless --namespace or a service is given.")
     int ls(
             @Parameters(paramLabel = "SERVICE[/ID]", arity = "0..1", description = TARGET_HELP) @Nullable Target target,
