@@ -319,6 +319,7 @@ final class UnitKeeperTest {
                         "TMPDIR",
                         "PORT",
                         "MUSTER_UNIT",
+                        "MUSTER_UNIT_CACHE",
                         "MUSTER_MARK",
                         "PWD",
                         "SHLVL",

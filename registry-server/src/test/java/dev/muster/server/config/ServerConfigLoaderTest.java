@@ -475,6 +475,8 @@ final class ServerConfigLoaderTest {
                         "1g",
                         "MUSTER_UNIT",
                         "n1",
+                        "MUSTER_UNIT_CACHE",
+                        "/d/caches/n1",
                         "MUSTER_PORT_7440_TCP_ADDR",
                         "10.0.0.7",
                         "PATH",

@@ -36,6 +36,7 @@ final class EnvironmentReader {
             "MUSTER_KEEPER_DATA",
             "MUSTER_KEEPER_HEAP",
             "MUSTER_UNIT",
+            "MUSTER_UNIT_CACHE",
             "MUSTER_LISTED_AS",
             "MUSTER_MARK");
     /** The highest edit distance that counts as a misspelling. */

@@ -21,6 +21,9 @@ public final class ForeignFiles {
     /** The files as the keeper sees them. */
     public static final ForeignFiles HOST = new ForeignFiles(ResolvedPath.HOST_ROOT);
 
+    /** Each level needs a file descriptor. */
+    private static final int MAX_TREE_DEPTH = 32;
+
     private final Path root;
 
     private ForeignFiles(Path root) {
@@ -128,6 +131,11 @@ public final class ForeignFiles {
         } else if (Files.exists(onHost(file), LinkOption.NOFOLLOW_LINKS)) {
             change(file, PinnedDirectory::delete);
         }
+    }
+
+    /** Deletes a directory of the host with its content. Follows no link in it, even if a user changes it meanwhile. */
+    public static void deleteTree(Path tree) throws IOException {
+        HOST.change(tree, (directory, name) -> directory.deleteTree(name, MAX_TREE_DEPTH));
     }
 
     private interface Change {

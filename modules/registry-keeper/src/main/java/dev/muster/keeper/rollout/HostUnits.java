@@ -244,6 +244,8 @@ public final class HostUnits implements AutoCloseable {
         units.remove(name);
         undefined.remove(name);
         UnitFile.portsOf(folder, name).forEach(context.ports()::release);
+        // While the state file exists, the next keeper repeats the removal.
+        context.caches().remove(name);
         Files.deleteIfExists(folder.resolve(name + UnitFile.ENDING));
         LOG.info("{} is removed", name);
     }

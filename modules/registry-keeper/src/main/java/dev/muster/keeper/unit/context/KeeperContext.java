@@ -86,6 +86,11 @@ public record KeeperContext(
         return data.resolve("logs").resolve(unit + "+failed.log");
     }
 
+    /** The cache directories of the units. */
+    public UnitCaches caches() {
+        return new UnitCaches(data);
+    }
+
     /** The namespace in which the keeper lists a unit. */
     public String namespaceOf(Manifest manifest) {
         return manifest.listing()

@@ -24,6 +24,9 @@ record ProgramEnvironment(Map<String, String> variables, Optional<Account> accou
     /** Tells a library in the process in which service the keeper lists it. */
     static final String LISTED_AS_VARIABLE = "MUSTER_LISTED_AS";
 
+    /** Names the cache directory. Spring would bind MUSTER_CACHE_FOLDER, and prefer it to the application's own property. */
+    static final String CACHE_VARIABLE = "MUSTER_UNIT_CACHE";
+
     static ProgramEnvironment read(Manifest manifest) throws IOException {
         return of(manifest, EnvironmentFile.read(manifest.launch()));
     }
@@ -50,6 +53,7 @@ record ProgramEnvironment(Map<String, String> variables, Optional<Account> accou
             variables.putAll(actual);
             variables.remove(Launcher.MARK_VARIABLE);
             variables.remove(LISTED_AS_VARIABLE);
+            variables.remove(CACHE_VARIABLE);
         }
         variables.replaceAll(actual::getOrDefault);
         return of(manifest, variables);
@@ -65,6 +69,11 @@ record ProgramEnvironment(Map<String, String> variables, Optional<Account> accou
                 variables,
                 Optional.of(account),
                 UserSwitch.to(account, manifest.defaultUser().isPresent()));
+    }
+
+    /** The id of the unit's user; empty if that is the user of the keeper. */
+    Optional<Integer> otherUser() {
+        return account.filter(user -> userSwitch.isPresent()).map(Account::id);
     }
 
     /** All variables. The manifest overrides its files, so that a port in a file cannot defeat {@code port: auto}. */

@@ -248,6 +248,12 @@ public final class UnitPrograms {
         if (environment.account().isPresent()) {
             environment.account().get().own(output);
         }
+        // Checks and reloads have no mark. They can be frequent, and may outlast the removal of their unit.
+        if (!marker.isEmpty() && !variables.containsKey(ProgramEnvironment.CACHE_VARIABLE)) {
+            context.caches()
+                    .prepare(manifest.unit(), environment.otherUser())
+                    .ifPresent(cache -> variables.put(ProgramEnvironment.CACHE_VARIABLE, cache.toString()));
+        }
         LaunchCommand command = change.apply(new LaunchCommand(fill(argv), variables));
         boolean resetsSignals = manifest.signals().stop().isPresent()
                 || manifest.signals().reload().isPresent();
