@@ -21,9 +21,12 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
@@ -53,6 +56,10 @@ public final class DiskCache {
 
     private final Path folder;
     private final Executor executor;
+    /** The newest list for each file that waits for the disk. So a slow disk causes no growing queue. */
+    private final Map<Path, CachedList> unwritten = new ConcurrentHashMap<>();
+    /** Whether the last write has failed. Only the first failure of a series is logged. */
+    private volatile boolean isFailing;
 
     /**
      * A list, and when it was last known to equal the registry's list, in milliseconds since 1970 or
@@ -73,7 +80,10 @@ public final class DiskCache {
 
     /** Replaces the stored list of a service. */
     void write(CachedList cached) {
-        executor.execute(() -> writeFile(cached));
+        Path file = path(cached.list.namespace(), cached.list.service());
+        if (unwritten.put(file, cached) == null) {
+            executor.execute(() -> writeFile(file, Objects.requireNonNull(unwritten.remove(file))));
+        }
     }
 
     private Optional<CachedList> readFile(String namespace, String service) {
@@ -90,13 +100,16 @@ public final class DiskCache {
         }
     }
 
-    private void writeFile(CachedList cached) {
+    private void writeFile(Path file, CachedList cached) {
         try {
             Files.createDirectories(folder, OWNERS_FOLDER);
-            Path file = path(cached.list.namespace(), cached.list.service());
             DurableFile.replaceShared(file, encode(cached), DurableFile.OWNER_ONLY);
+            isFailing = false;
         } catch (IOException e) {
-            LOG.warn("the list of {} could not be stored on disk: {}", cached.list.service(), e.toString());
+            if (!isFailing) {
+                LOG.warn("the list of {} could not be stored on disk: {}", cached.list.service(), e.toString());
+            }
+            isFailing = true;
         }
     }
 

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -238,6 +239,20 @@ class DiskCacheTest {
         assertThat(done(cache.read(namespace, "orders")).orElseThrow().confirmedAtMillis())
                 .isEqualTo(6);
         assertThat(done(cache.read("default", service))).isEmpty();
+    }
+
+    @Test
+    void slowDiskGetsOnlyTheNewestListOfEachService() {
+        List<Runnable> waiting = new ArrayList<>();
+        DiskCache cache = new DiskCache(folder.resolve("cache"), waiting::add);
+        for (int time = 1; time <= 3; time++) {
+            cache.write(new DiskCache.CachedList(
+                    LiveView.snapshot("default", "payments", new Position(77, 1, 10), List.of()), time));
+        }
+
+        assertThat(waiting).hasSize(1);
+        waiting.get(0).run();
+        assertThat(storedConfirmationTime()).isEqualTo(3);
     }
 
     @Test
