@@ -34,6 +34,7 @@ public final class ApplicationRegistration
     private final MusterProperties.Discovery settings;
     private final ApplicationEventPublisher publisher;
     private final Duration retryPause;
+    private final boolean isLeftToKeeper;
     /** The status of an instance that is ready. */
     private InstanceStatus health;
     /** The status that readiness or an operator has set last. With {@code UP}, the health decides. */
@@ -64,20 +65,26 @@ public final class ApplicationRegistration
         this.publisher = publisher;
         this.retryPause = retryPause;
         this.health = settings.health() ? InstanceStatus.STARTING : InstanceStatus.UP;
-        if (self.isRegistered() && self.isListedByKeeper()) {
+        this.isLeftToKeeper = self.isLeftToKeeper();
+        if (isLeftToKeeper) {
+            LOG.info(
+                    "the keeper lists this process as {} with the values of its manifest, so the starter does not register"
+                            + " it; muster.discovery.register=true adds a second instance",
+                    self.service());
+        } else if (self.isRegistered() && self.isListedByKeeper()) {
             LOG.warn(
                     "both the keeper and the starter register this process as {}, so it also gets calls while the keeper tries"
-                            + " or drains it; set muster.discovery.register=false",
+                            + " or drains it; remove muster.discovery.register=true",
                     self.service());
         }
     }
 
     @Override
     public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
+        ready = event.getState() == ReadinessState.ACCEPTING_TRAFFIC;
         if (!self.isRegistered()) {
             return;
         }
-        ready = event.getState() == ReadinessState.ACCEPTING_TRAFFIC;
         if (ready) {
             register();
         } else {
@@ -152,6 +159,12 @@ public final class ApplicationRegistration
      * without a registration.
      */
     public synchronized void report(InstanceStatus status) {
+        if (isLeftToKeeper && registration == null) {
+            LOG.warn(
+                    "the status {} has no effect, because the keeper lists this process; use 'muster maintenance start',"
+                            + " or let the probe ready fail",
+                    status);
+        }
         requested = status;
         sendStatus();
     }
@@ -172,6 +185,18 @@ public final class ApplicationRegistration
         return Optional.ofNullable(registration);
     }
 
+    /** Returns the word for an application without a {@linkplain #current registration}: {@code BY_KEEPER} or {@code UNREGISTERED}. */
+    public String withoutRegistration() {
+        return isLeftToKeeper ? "BY_KEEPER" : "UNREGISTERED";
+    }
+
+    /** Returns whether the application is listed, as far as it knows. A keeper lists a process that is ready. */
+    boolean isListed() {
+        return current()
+                .map(own -> own.state() == Registration.State.REGISTERED)
+                .orElse(isLeftToKeeper && ready && running);
+    }
+
     /** Drains the application and ends its registration. */
     public synchronized CompletableFuture<Void> deregister() {
         Registration ending = registration;
@@ -186,7 +211,7 @@ public final class ApplicationRegistration
     @Override
     public void start() {
         running = true;
-        if (ready) {
+        if (ready && self.isRegistered()) {
             register();
         }
     }

@@ -7,6 +7,7 @@ import dev.muster.config.TokenFile;
 import dev.muster.tls.TlsFiles;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -16,6 +17,8 @@ import org.springframework.core.env.Environment;
 /** Creates the client from the properties of an application. Stateless. */
 public final class ConfiguredClient {
     private static final Logger LOG = LoggerFactory.getLogger(ConfiguredClient.class);
+    /** The variable MUSTER_UNIT_CACHE of a keeper. */
+    private static final String UNIT_CACHE = "muster.unit.cache";
 
     private ConfiguredClient() {}
 
@@ -26,7 +29,16 @@ public final class ConfiguredClient {
      * @throws InvalidConfigurationPropertyValueException if the value of a property is invalid
      */
     public static MusterClient connect(MusterProperties properties, String name) {
-        return builder(properties).clientName(name).connect();
+        return builder(properties, Optional.ofNullable(properties.cacheFolder()))
+                .clientName(name)
+                .connect();
+    }
+
+    /** Like {@link #connect(MusterProperties, String)}, but with the {@linkplain #cacheFolder cache directory} of a keeper. */
+    public static MusterClient connect(MusterProperties properties, String name, Binder binder) {
+        return builder(properties, cacheFolder(properties, binder))
+                .clientName(name)
+                .connect();
     }
 
     /** Creates the client that registers the application. Only the environment knows whether the user has set the ttl. */
@@ -35,13 +47,27 @@ public final class ConfiguredClient {
         boolean hasOwnTtl = binder.bind("muster.session-ttl", Duration.class).isBound();
         boolean crashDetection =
                 binder.bind("muster.crash-detection", Boolean.class).orElse(!hasOwnTtl);
-        return builder(properties)
+        return builder(properties, cacheFolder(properties, binder))
                 .clientName(name)
                 .crashDetection(crashDetection)
                 .connect();
     }
 
-    private static MusterClient.Builder builder(MusterProperties properties) {
+    /**
+     * Returns the directory for the last known lists: {@code muster.cache-folder}, or else the one that a keeper names. An empty value
+     * means none.
+     */
+    public static Optional<Path> cacheFolder(MusterProperties properties, Binder binder) {
+        String own = binder.bind("muster.cache-folder", String.class).orElse(null);
+        if (own != null && own.isBlank()) {
+            return Optional.empty();
+        }
+        String ofKeeper = binder.bind(UNIT_CACHE, String.class).orElse("");
+        return Optional.ofNullable(properties.cacheFolder())
+                .or(() -> ofKeeper.isBlank() ? Optional.empty() : Optional.of(Path.of(ofKeeper)));
+    }
+
+    private static MusterClient.Builder builder(MusterProperties properties, Optional<Path> cacheFolder) {
         ClientPropertyChecks.check(properties);
         MusterClient.Builder builder = MusterClient.builder()
                 .endpoints(properties.endpoints().toArray(String[]::new))
@@ -53,9 +79,7 @@ public final class ConfiguredClient {
         if (!tls.key().isEmpty()) {
             SecretFile.warning(Path.of(tls.key())).ifPresent(LOG::warn);
         }
-        if (properties.cacheFolder() != null) {
-            builder.diskCache(properties.cacheFolder());
-        }
+        cacheFolder.ifPresent(builder::diskCache);
         if (properties.tokenFile() != null) {
             builder.token(TokenFile.open(properties.tokenFile(), System::nanoTime, LOG::warn));
         } else if (properties.token() != null && !properties.token().isBlank()) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.spring;
 
-import dev.muster.client.Registration;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -22,10 +21,6 @@ final class MusterMetrics implements MeterBinder {
     }
 
     private static double registered(ApplicationRegistration application) {
-        return application
-                .current()
-                .filter(registration -> registration.state() == Registration.State.REGISTERED)
-                .map(registration -> 1.0)
-                .orElse(0.0);
+        return application.isListed() ? 1 : 0;
     }
 }

@@ -21,7 +21,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param sessionTtl how long the registry lists the application after its last sign of life, 1 s to 1 h
  * @param requestTimeout how long a call waits for the registry, 10 ms to 1 h
  * @param namespace the namespace of this application and of the services that it calls
- * @param cacheFolder a folder for the last known lists, so that the application can start while no node answers
+ * @param cacheFolder a folder for the last known lists, so that the application can start while no node answers. Under a
+ *     keeper, the default is the cache directory of the unit; an empty value switches the cache off
  * @param zone the zone of this application. It prefers instances of the same zone
  * @param discovery how the application is registered
  */
@@ -57,7 +58,8 @@ public record MusterProperties(
     /**
      * How the application is registered.
      *
-     * @param register whether the application is registered
+     * @param register whether the application is registered. Unless it is set, an application that its keeper lists in the same service
+     *     is not
      * @param serviceName the name of the service; by default the name of the application
      * @param instanceId the id of this process within the service; by default host:port
      * @param hostname the host name or address for callers; by default the address from which this host reaches the registry

@@ -55,11 +55,25 @@ public final class OwnInstance {
 
     /** Whether the keeper that has started this process registers it in the same service. */
     boolean isListedByKeeper() {
-        return (properties.namespace() + "/" + service()).equals(environment.getProperty(LISTED_AS));
+        return (properties.namespace() + "/" + service()).equalsIgnoreCase(environment.getProperty(LISTED_AS));
     }
 
-    /** Whether the application is registered when it is ready. The switches of Spring Cloud apply as well. */
+    /** Whether the starter registers the application when it is ready. */
     boolean isRegistered() {
+        return isRegistrationOn() && !isLeftToKeeper();
+    }
+
+    /** Whether the keeper's instance takes the place of the starter's, because the user has not asked for both. */
+    boolean isLeftToKeeper() {
+        return isRegistrationOn()
+                && isListedByKeeper()
+                && !Binder.get(environment)
+                        .bind("muster.discovery.register", Boolean.class)
+                        .isBound();
+    }
+
+    /** The switches of Spring Cloud apply as well. */
+    private boolean isRegistrationOn() {
         return properties.discovery().register()
                 && isOn("spring.cloud.discovery.enabled")
                 && isOn("spring.cloud.service-registry.auto-registration.enabled");

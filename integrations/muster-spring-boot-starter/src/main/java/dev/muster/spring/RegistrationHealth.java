@@ -24,7 +24,7 @@ record RegistrationHealth(String status, Map<String, Object> details) {
                 registration.flatMap(Registration::problem).or(client::problem);
 
         Map<String, Object> details = new LinkedHashMap<>();
-        details.put("registration", state.map(Registration.State::name).orElse("UNREGISTERED"));
+        details.put("registration", state.map(Registration.State::name).orElseGet(application::withoutRegistration));
         problem.ifPresent(known -> details.put("problem", known.reason() + ": " + known.detail()));
         if (!keyspaces.isEmpty()) {
             details.put("keyspaces", keyspaces);

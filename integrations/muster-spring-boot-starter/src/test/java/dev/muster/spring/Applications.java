@@ -4,11 +4,14 @@ package dev.muster.spring;
 import dev.muster.junit.MusterExtension;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.web.client.RestTemplate;
 
@@ -16,6 +19,7 @@ import org.springframework.web.client.RestTemplate;
 final class Applications implements AfterEachCallback {
     private final MusterExtension registry;
     private final ClassLoader classes;
+    private final Map<String, Object> variables = new HashMap<>();
     private final Deque<ConfigurableApplicationContext> started = new ArrayDeque<>();
 
     Applications(MusterExtension registry) {
@@ -27,6 +31,11 @@ final class Applications implements AfterEachCallback {
         this.classes = classes;
     }
 
+    /** Gives the following applications of this test an environment variable. */
+    void variable(String name, Object value) {
+        variables.put(name, value.toString());
+    }
+
     ConfigurableApplicationContext run(Class<?> configuration, String name, String... arguments) {
         SpringApplication builder = new SpringApplication(new DefaultResourceLoader(classes), configuration);
         builder.setDefaultProperties(Map.of(
@@ -36,6 +45,14 @@ final class Applications implements AfterEachCallback {
                 "muster.discovery.drain", "0s",
                 "spring.cloud.gateway.server.webflux.enabled", "false",
                 "spring.main.banner-mode", "off"));
+        if (!variables.isEmpty()) {
+            StandardEnvironment environment = new StandardEnvironment();
+            String source = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
+            environment
+                    .getPropertySources()
+                    .replace(source, new SystemEnvironmentPropertySource(source, Map.copyOf(variables)));
+            builder.setEnvironment(environment);
+        }
         ConfigurableApplicationContext application = builder.run(arguments);
         started.push(application);
         return application;
@@ -55,5 +72,6 @@ final class Applications implements AfterEachCallback {
     public void afterEach(ExtensionContext context) {
         started.forEach(ConfigurableApplicationContext::close);
         started.clear();
+        variables.clear();
     }
 }

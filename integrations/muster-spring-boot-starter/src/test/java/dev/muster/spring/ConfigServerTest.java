@@ -10,11 +10,14 @@ import dev.muster.client.Registration;
 import dev.muster.client.ServiceInstance;
 import dev.muster.junit.MusterExtension;
 import jakarta.servlet.http.HttpServletRequest;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.cloud.context.refresh.ContextRefresher;
@@ -28,6 +31,9 @@ import org.springframework.web.bind.annotation.RestController;
 final class ConfigServerTest {
     @RegisterExtension
     static final MusterExtension muster = new MusterExtension();
+
+    @TempDir
+    private static Path cache;
 
     @RegisterExtension
     final Applications applications = new Applications(muster);
@@ -58,15 +64,7 @@ final class ConfigServerTest {
         int first = startServer();
         Registration registration = register(first);
 
-        ConfigurableApplicationContext application = applications.run(
-                Application.class,
-                "orders",
-                "--spring.config.import=configserver:",
-                "--spring.cloud.config.enabled=true",
-                "--spring.cloud.config.fail-fast=true",
-                "--spring.cloud.config.retry.max-attempts=1",
-                "--spring.cloud.config.discovery.enabled=true",
-                "--spring.cloud.config.discovery.service-id=settings");
+        ConfigurableApplicationContext application = runClient();
         assertThat(origin(application)).isEqualTo(first);
 
         int second = startServer();
@@ -81,6 +79,31 @@ final class ConfigServerTest {
         assertThatNoException()
                 .as("a heartbeat needs no call of the registry")
                 .isThrownBy(() -> application.publishEvent(new HeartbeatEvent(this, "during an outage")));
+    }
+
+    @Test
+    void underAKeeperAnApplicationFindsItsConfigServerWhileNoNodeAnswers() {
+        int server = startServer();
+        register(server);
+        applications.variable("MUSTER_UNIT_CACHE", cache);
+        runClient().close();
+
+        muster.stop();
+        assertThat(origin(runClient("--muster.discovery.register=false"))).isEqualTo(server);
+    }
+
+    private ConfigurableApplicationContext runClient(String... arguments) {
+        Stream<String> config = Stream.of(
+                "--spring.config.import=configserver:",
+                "--spring.cloud.config.enabled=true",
+                "--spring.cloud.config.fail-fast=true",
+                "--spring.cloud.config.retry.max-attempts=1",
+                "--spring.cloud.config.discovery.enabled=true",
+                "--spring.cloud.config.discovery.service-id=settings");
+        return applications.run(
+                Application.class,
+                "orders",
+                Stream.concat(config, Stream.of(arguments)).toArray(String[]::new));
     }
 
     private int startServer() {

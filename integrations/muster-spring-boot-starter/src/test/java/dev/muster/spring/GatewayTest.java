@@ -2,7 +2,10 @@
 package dev.muster.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import com.sun.net.httpserver.HttpServer;
 import dev.muster.client.ServiceInstance;
 import dev.muster.junit.MusterExtension;
 import java.io.IOException;
@@ -10,16 +13,22 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.cloud.gateway.event.RefreshRoutesResultEvent;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.client.HttpClientErrorException;
 import org.springframework.web.client.RestTemplate;
 
 /** Runs Spring Cloud Gateway in front of a service. */
@@ -67,6 +76,46 @@ final class GatewayTest {
                 assertThat(new RestTemplate().getForObject("http://127.0.0.1:" + port + "/orders", String.class))
                         .isEqualTo("the instance");
             }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', /billing/name", "filters[0]=SetPath='/name', /billing/other"})
+    void routesByDiscoveryKeepPathAndFilterAtARefresh(String own, String path) throws IOException {
+        String locator = "--spring.cloud.gateway.server.webflux.discovery.locator.";
+        HttpServer billing = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        billing.createContext("/name", call -> {
+            call.sendResponseHeaders(204, -1);
+            call.close();
+        });
+        billing.start();
+        muster.client()
+                .register(ServiceInstance.of("billing", "b1")
+                        .endpoint("http", "127.0.0.1", billing.getAddress().getPort()));
+        try (ConfigurableApplicationContext gateway = run(
+                locator + "enabled=true",
+                own.isEmpty() ? locator + "lower-case-service-id=true" : locator + own,
+                "--muster.discovery.register=false")) {
+            AtomicInteger rebuilds = new AtomicInteger();
+            gateway.addApplicationListener(event -> {
+                if (event instanceof RefreshRoutesResultEvent) {
+                    rebuilds.incrementAndGet();
+                }
+            });
+            String url = "http://127.0.0.1:" + Applications.port(gateway);
+            RestTemplate http = new RestTemplate();
+            await().ignoreExceptions().untilAsserted(() -> http.getForEntity(url + path, Void.class));
+
+            int before = rebuilds.get();
+            gateway.getBean(ContextRefresher.class).refresh();
+            await().until(() -> rebuilds.get() > before);
+
+            assertThat(http.getForEntity(url + path, Void.class).getStatusCode().value())
+                    .isEqualTo(204);
+            assertThatThrownBy(() -> http.getForEntity(url + "/unknown", Void.class))
+                    .isInstanceOf(HttpClientErrorException.NotFound.class);
+        } finally {
+            billing.stop(0);
         }
     }
 

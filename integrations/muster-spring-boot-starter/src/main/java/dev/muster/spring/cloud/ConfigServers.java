@@ -70,8 +70,13 @@ final class ConfigServers implements ConfigServerInstanceProvider.Function {
         if (!properties.enabled()) {
             return List.of();
         }
-        try (MusterClient client = ConfiguredClient.connect(properties, "search for " + service)) {
-            return client.lookup(service).instances().stream()
+        try (MusterClient client = ConfiguredClient.connect(properties, "search for " + service, binder)) {
+            // Only a view falls back to the stored list.
+            boolean hasCache = ConfiguredClient.cacheFolder(properties, binder).isPresent();
+            var servers = hasCache
+                    ? client.view(service).snapshot().serving()
+                    : client.lookup(service).instances();
+            return servers.stream()
                     .filter(MusterRoutingProperties.from(binder).selectorOf(service)::matches)
                     .map(SpringInstance::of)
                     .toList();

@@ -3,10 +3,12 @@ package dev.muster.spring.cloud;
 
 import dev.muster.client.MusterClient;
 import dev.muster.spring.ApplicationRegistration;
+import dev.muster.spring.ConfiguredClient;
 import dev.muster.spring.MusterAutoConfiguration;
 import dev.muster.spring.MusterProperties;
 import dev.muster.spring.MusterRoutingProperties;
 import dev.muster.spring.OwnInstance;
+import java.time.InstantSource;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -14,9 +16,12 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.client.ConditionalOnBlockingDiscoveryEnabled;
 import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.gateway.route.RouteLocator;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
 import org.springframework.cloud.loadbalancer.config.LoadBalancerZoneConfig;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
@@ -48,18 +53,48 @@ public class MusterCloudAutoConfiguration {
         return new Heartbeats(publisher, rebuilds::isRunning);
     }
 
+    /** Remembers the services that the application calls, for its next process. */
+    @Bean(destroyMethod = "close")
+    RecentServices musterRecentServices(MusterProperties properties, OwnInstance self, Environment environment) {
+        return new RecentServices(
+                ConfiguredClient.cacheFolder(properties, Binder.get(environment)),
+                properties.namespace(),
+                self.service(),
+                InstantSource.system());
+    }
+
     /** Keeps the lists of the services that the application calls. */
     @Bean(destroyMethod = "close")
-    ServiceLists musterServiceLists(MusterClient client, MusterRoutingProperties routing, Heartbeats heartbeats) {
-        return new ServiceLists(client, routing::selectorOf, ServiceLists.MAX_LISTS, heartbeats::changed);
+    ServiceLists musterServiceLists(
+            MusterClient client, MusterRoutingProperties routing, Heartbeats heartbeats, RecentServices recent) {
+        return new ServiceLists(client, routing::selectorOf, ServiceLists.MAX_LISTS, heartbeats::changed, recent::used);
+    }
+
+    /** Opens the lists that the application will probably need. */
+    @Bean
+    PreloadedLists musterPreloadedLists(ServiceLists lists, RecentServices recent, Environment environment) {
+        PreloadedLists preloaded = new PreloadedLists(lists, recent);
+        Binder.get(environment)
+                .bind("spring.cloud.loadbalancer.eager-load.clients", Bindable.listOf(String.class))
+                .ifBound(services -> services.forEach(preloaded::expect));
+        return preloaded;
     }
 
     /** Knows the names of all services. */
     @Bean(destroyMethod = "close")
     ServiceNames musterServiceNames(
-            MusterClient client, MusterProperties properties, ServiceLists lists, Heartbeats heartbeats) {
+            MusterClient client,
+            MusterProperties properties,
+            ServiceLists lists,
+            PreloadedLists preloaded,
+            Heartbeats heartbeats) {
         return new ServiceNames(
-                client, properties.namespace(), ServiceNames.PAUSE, lists::missesChanges, heartbeats::changed);
+                client,
+                properties.namespace(),
+                ServiceNames.PAUSE,
+                preloaded,
+                lists::missesChanges,
+                heartbeats::changed);
     }
 
     /** This application as an instance. If the application uses another registry as well, Spring Cloud manages that one. */
@@ -102,6 +137,21 @@ public class MusterCloudAutoConfiguration {
         @Bean
         MusterReactiveDiscoveryClient musterReactiveDiscoveryClient(ServiceLists lists, ServiceNames names) {
             return new MusterReactiveDiscoveryClient(lists, names);
+        }
+    }
+
+    /** The beans for Spring Cloud Gateway. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(RouteLocator.class)
+    static class Gateway {
+        @Bean
+        static LocatorDefaults musterLocatorDefaults() {
+            return new LocatorDefaults();
+        }
+
+        @Bean
+        RouteTargets musterRouteTargets(PreloadedLists lists) {
+            return new RouteTargets(lists);
         }
     }
 

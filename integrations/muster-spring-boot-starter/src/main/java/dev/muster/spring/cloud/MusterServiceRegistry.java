@@ -74,7 +74,7 @@ public final class MusterServiceRegistry implements ServiceRegistry<ApplicationI
         return (T) application
                 .current()
                 .map(registration -> registration.instance().status().name())
-                .orElse("UNREGISTERED");
+                .orElseGet(application::withoutRegistration);
     }
 
     @Override

@@ -14,6 +14,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
@@ -34,12 +36,23 @@ public final class ServiceLists implements AutoCloseable {
     private final Function<String, InstanceSelector> selectors;
     private final int maxLists;
     private final Runnable onChange;
+    private final Consumer<String> onUse;
     private final Map<String, ServiceList> lists = new LinkedHashMap<>(16, 0.75F, true);
 
     private volatile boolean missesChanges;
 
-    /** Beyond {@code maxLists}, the list that was not used for the longest time is closed. */
-    ServiceLists(MusterClient client, Function<String, InstanceSelector> selectors, int maxLists, Runnable onChange) {
+    /**
+     * Beyond {@code maxLists}, the list that was not used for the longest time is closed.
+     *
+     * @param onUse receives the service at each use of a list that has arrived, and must not block
+     */
+    ServiceLists(
+            MusterClient client,
+            Function<String, InstanceSelector> selectors,
+            int maxLists,
+            Runnable onChange,
+            Consumer<String> onUse) {
+        this.onUse = onUse;
         this.client = client;
         this.selectors = selectors;
         this.maxLists = maxLists;
@@ -120,7 +133,27 @@ public final class ServiceLists implements AutoCloseable {
         return list.read();
     }
 
+    /** Opens a list, which does not count as a use. Returns its view, with all instances. */
+    ServiceView preload(String service) {
+        return open(service).whole;
+    }
+
+    /** Opens a list, as a first call does. Does not block. */
+    void use(String service) {
+        var unused = list(service);
+    }
+
     private ServiceList list(String service) {
+        ServiceList list = open(service);
+        if (list.whole.current().isPresent()) {
+            onUse.accept(service);
+        } else if (!list.isAwaited.getAndSet(true)) {
+            var unused = list.whole.ready().thenRun(() -> onUse.accept(service));
+        }
+        return list;
+    }
+
+    private ServiceList open(String service) {
         synchronized (lists) {
             ServiceList list =
                     lists.computeIfAbsent(service, name -> new ServiceList(client.view(name), selectors.apply(name)));
@@ -150,6 +183,9 @@ public final class ServiceLists implements AutoCloseable {
         private final ServiceView view;
         /** Completes when the first list has arrived, was refused, or is late. */
         private final CompletableFuture<ServiceView> patience;
+
+        /** Whether the list was used before it had arrived. */
+        private final AtomicBoolean isAwaited = new AtomicBoolean();
 
         private final ChangeDetector<?> changes = new ChangeDetector<>(this::serving, Object::equals, onChange);
 

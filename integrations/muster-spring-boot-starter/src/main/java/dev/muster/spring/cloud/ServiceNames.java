@@ -33,6 +33,7 @@ final class ServiceNames implements AutoCloseable {
     private final MusterClient client;
     private final String namespace;
     private final Duration pause;
+    private final PreloadedLists preloaded;
     private final ChangeDetector<List<ServiceSummary>> changes;
     private final ScheduledExecutorService reader = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "muster-service-names");
@@ -51,7 +52,13 @@ final class ServiceNames implements AutoCloseable {
      * @param withInstances whether changes of instances are reported too, because the lists of the application miss some
      */
     ServiceNames(
-            MusterClient client, String namespace, Duration pause, BooleanSupplier withInstances, Runnable onChange) {
+            MusterClient client,
+            String namespace,
+            Duration pause,
+            PreloadedLists preloaded,
+            BooleanSupplier withInstances,
+            Runnable onChange) {
+        this.preloaded = preloaded;
         this.client = client;
         this.namespace = namespace;
         this.pause = pause;
@@ -62,12 +69,13 @@ final class ServiceNames implements AutoCloseable {
     }
 
     /**
-     * Returns the current names. While the registry does not answer, returns the last known ones, or none before its first answer.
-     * An exception would hide the services of other registries, and make Spring Cloud report the application as {@code DOWN}.
+     * Returns the current names. While the registry does not answer, returns the last known ones; before its first answer,
+     * those of the preloaded lists. An exception would hide the services of other registries, and make Spring Cloud report the application as {@code DOWN}.
      */
     List<String> get() {
         CompletableFuture<Void> current = read();
-        while (!current.isDone() && !isLate && isReachable()) {
+        preloaded.await();
+        while (!current.isDone() && !isLate && isReachable() && (known != null || !preloaded.areFromDisk())) {
             try {
                 current.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
             } catch (ExecutionException | TimeoutException unanswered) {
@@ -81,7 +89,8 @@ final class ServiceNames implements AutoCloseable {
             }
         }
         changes.beforeRead();
-        return names(services());
+        List<ServiceSummary> services = known;
+        return services == null ? preloaded.services() : names(services);
     }
 
     private static List<String> names(List<ServiceSummary> services) {
@@ -122,7 +131,9 @@ final class ServiceNames implements AutoCloseable {
             changes.afterWrite();
         } catch (RuntimeException e) {
             if (!isLate && known == null && !reader.isShutdown()) {
-                LOG.warn("the discovery client lists no services of Muster until it can read them: {}", e.getMessage());
+                LOG.warn(
+                        "the discovery client lists only cached services of Muster until it can read them all: {}",
+                        e.getMessage());
             }
             isLate = true;
         }

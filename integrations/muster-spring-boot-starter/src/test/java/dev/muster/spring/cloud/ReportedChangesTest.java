@@ -11,7 +11,9 @@ import dev.muster.client.Registration;
 import dev.muster.client.ServiceInstance;
 import dev.muster.junit.MusterExtension;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -30,10 +32,12 @@ final class ReportedChangesTest {
 
     private final AtomicInteger changes = new AtomicInteger();
     private final MusterClient client = MusterClient.connect(muster.endpoint());
-    private final ServiceLists lists =
-            new ServiceLists(client, service -> InstanceSelector.ALL, MAX_LISTS, changes::incrementAndGet);
+    private final ServiceLists lists = new ServiceLists(
+            client, service -> InstanceSelector.ALL, MAX_LISTS, changes::incrementAndGet, service -> {});
+    private final PreloadedLists preloaded =
+            new PreloadedLists(lists, new RecentServices(Optional.empty(), "default", "shop", InstantSource.system()));
     private final ServiceNames names =
-            new ServiceNames(client, "default", PAUSE, lists::missesChanges, changes::incrementAndGet);
+            new ServiceNames(client, "default", PAUSE, preloaded, lists::missesChanges, changes::incrementAndGet);
 
     @AfterEach
     void close() {
@@ -74,8 +78,8 @@ final class ReportedChangesTest {
                         .endpoints(muster.endpoint())
                         .requestTimeout(Duration.ofSeconds(1))
                         .connect();
-                ServiceNames late =
-                        new ServiceNames(impatient, "default", PAUSE, () -> false, changes::incrementAndGet)) {
+                ServiceNames late = new ServiceNames(
+                        impatient, "default", PAUSE, preloaded, () -> false, changes::incrementAndGet)) {
             assertThat(late.get()).isEmpty();
 
             muster.restart();
