@@ -112,6 +112,17 @@ final class ConsulRegistrationClientsTest {
     @Test
     @Timeout(value = 240, unit = TimeUnit.SECONDS)
     void withACheckerSpringRegistersWithItsDefaults(TestCluster cluster) {
+        registerWithAChecker(cluster, 3);
+    }
+
+    /** The manual recommends this, because the client of that release never registers again after a failed heartbeat. */
+    @Test
+    @Timeout(value = 240, unit = TimeUnit.SECONDS)
+    void withACheckerTheNewestSpringIsListedAgainAfterAPause(TestCluster cluster) {
+        registerWithAChecker(cluster, 4);
+    }
+
+    private static void registerWithAChecker(TestCluster cluster, int springBoot) {
         MusterClient muster = cluster.client();
         String host = "127.0.0.2";
         int port = cluster.sparePort();
@@ -130,7 +141,7 @@ final class ConsulRegistrationClientsTest {
                 .isEmpty());
 
         ForeignProgram spring = cluster.closedWithCluster(ForeignProgram.startSpring(
-                3,
+                springBoot,
                 cluster.folder(),
                 "stock",
                 port,
