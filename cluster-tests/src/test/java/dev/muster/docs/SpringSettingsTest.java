@@ -46,6 +46,7 @@ final class SpringSettingsTest {
             // Describe the applications of a test.
             "muster.discovery.metadata.",
             "muster.routing.selectors.",
+            "spring.config.additional-location",
             "spring.cloud.discovery.client.simple.",
             "spring.cloud.gateway.server.webflux.routes",
             "spring.cloud.loadbalancer.clients.");

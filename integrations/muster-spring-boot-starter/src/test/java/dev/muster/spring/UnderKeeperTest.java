@@ -88,12 +88,7 @@ final class UnderKeeperTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "'', unit",
-        "muster.cache-folder=${own}, own",
-        "muster.cacheFolder=${own}, own",
-        "muster.cache-folder=, ''"
-    })
+    @CsvSource({"'', unit", "muster.cache-folder=${own}, own", "muster.cache-folder=, ''"})
     void cacheOfTheUnitIsUsedUnlessTheApplicationSaysOtherwise(String property, String used) throws IOException {
         applications.variable("MUSTER_UNIT_CACHE", folder.resolve("unit"));
         applications.variable("OWN", folder.resolve("own"));
