@@ -331,7 +331,17 @@ groups:
         annotations:
           manual: docs/using/numbers.md#warnings
           summary: "{{ $labels.job }} has {{ $value }} keyspaces whose callers wait for numbers."
-          description: "'muster keys ls' names them. Raise the rate with 'muster keys update', and save a new backup."
+          description: "'muster keys ls' names them. Raise the rate with 'muster keys update'."
+
+      # An operator needs some time to finish a restore.
+      - alert: MusterNewKeyspacesClosed
+        expr: max by (job) (muster_new_keyspaces_closed) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          manual: docs/using/numbers.md#new-keyspaces-after-a-restore
+          summary: "{{ $labels.job }} was restored, and still closes new keyspaces."
+          description: "Create and resume each keyspace that the backup lacks. Then run 'muster keys allow-new --yes'."
 
       # Compares with the value 10 minutes ago. If no node was reached then, with the last one before. Instances that have left
       # during maintenance since then do not count.

@@ -475,3 +475,15 @@ tests:
           - {labels: '{alertname="MusterKeyspaceRefuses"}', value: 2}
           - {labels: '{alertname="MusterKeyspaceAlmostFull"}', value: 2}
           - {labels: '{alertname="MusterKeyspaceThrottled"}', value: 1}
+
+  - name: a restore that nobody finishes; one that is finished within half an hour is no alert
+    interval: 1m
+    input_series:
+      - {series: 'muster_new_keyspaces_closed{job="forgotten", instance="a"}', values: '1x60'}
+      - {series: 'muster_new_keyspaces_closed{job="finished", instance="b"}', values: '1x25 0x34'}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertname="MusterNewKeyspacesClosed", alertstate="firing"}', eval_time: 25m, exp_samples: []}
+      - expr: count by (job) (ALERTS{alertname="MusterNewKeyspacesClosed", alertstate="firing"})
+        eval_time: 40m
+        exp_samples:
+          - {labels: '{job="forgotten"}', value: 1}

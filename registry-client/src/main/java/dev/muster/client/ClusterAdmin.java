@@ -2,6 +2,7 @@
 package dev.muster.client;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
@@ -35,6 +36,19 @@ public interface ClusterAdmin {
      * @throws MusterException if the node does not answer
      */
     NodeStatus status(String endpoint);
+
+    /**
+     * Returns what a backup has to contain, as known to any one node. Needs no permission. Empty if the node does not tell, like
+     * those of release 0.6.0.
+     */
+    default Optional<BackupNeed> backupNeed() {
+        return Optional.empty();
+    }
+
+    /** Like {@link #backupNeed()}, but asks the node at one endpoint, {@code host:port}. */
+    default Optional<BackupNeed> backupNeed(String endpoint) {
+        return Optional.empty();
+    }
 
     /** Returns the members of the cluster, as known to any one node. */
     List<Member> members();

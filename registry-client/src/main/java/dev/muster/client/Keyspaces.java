@@ -29,7 +29,7 @@ public interface Keyspaces {
     }
 
     /**
-     * Resumes a keyspace that is closed or retired. Take a new backup afterwards.
+     * Resumes a keyspace that is closed or retired. Older backups lack this change; see {@link BackupNeed}.
      *
      * @param name the name of the keyspace
      * @param from the next number to issue. It must be higher than all numbers that were issued after the backup was
@@ -41,15 +41,15 @@ public interface Keyspaces {
     KeyspaceInfo resume(String name, Key from);
 
     /**
-     * Skips all numbers below {@code to}. Clients keep the numbers that they have. Take a new backup afterwards. Safe
-     * to repeat; requires feature level 6.
+     * Skips all numbers below {@code to}. Clients keep the numbers that they have. Older backups lack this change; see
+     * {@link BackupNeed}. Safe to repeat; requires feature level 6.
      */
     default KeyspaceDetails advance(String name, Key to) {
         throw new UnsupportedOperationException("this implementation of Keyspaces cannot advance");
     }
 
     /**
-     * Changes the maximum, or adds or raises the rate. Take a new backup after a change of the rate or the burst. Safe
+     * Changes the maximum, or adds or raises the rate. Older backups lack this change; see {@link BackupNeed}. Safe
      * to repeat; requires feature level 6.
      */
     default KeyspaceDetails update(String name, KeyspaceUpdate update) {

@@ -28,13 +28,9 @@ import java.util.stream.Stream;
  * folder are never read, changed or deleted. Not thread-safe.
  *
  * <p>Each backup belongs to an epoch, whose random id is new after each founding and each restore of a cluster. Backups of one
- * epoch never replace those of another. For each epoch, one process at a time may use a folder.
+ * epoch never replace those of another, nor those of another {@link Kind}. For each epoch, one process at a time may use a folder.
  */
 public final class BackupArchive {
-    private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern(
-                    "'muster-'uuuu-MM-dd'T'HHmmss'Z.backup'", Locale.ROOT)
-            .withResolverStyle(ResolverStyle.STRICT)
-            .withZone(ZoneOffset.UTC);
     /** Begins the name of the folder for the temporary files of one epoch. */
     private static final String WORK = ".muster-work-";
 
@@ -50,12 +46,33 @@ public final class BackupArchive {
     }
 
     /**
+     * Why a backup was saved. The names of both kinds sort by their time, and within a second the scheduled one is the last.
+     * Releases up to 0.6.0 take a backup after a change for one of the other files, so they neither count nor delete it.
+     */
+    public enum Kind {
+        SCHEDULED(""),
+        AFTER_CHANGE(".after-change");
+
+        // Justification: DateTimeFormatter is immutable.
+        @SuppressWarnings("ImmutableEnumChecker")
+        private final DateTimeFormatter fileName;
+
+        Kind(String suffix) {
+            this.fileName = DateTimeFormatter.ofPattern(
+                            "'muster-'uuuu-MM-dd'T'HHmmss'Z" + suffix + ".backup'", Locale.ROOT)
+                    .withResolverStyle(ResolverStyle.STRICT)
+                    .withZone(ZoneOffset.UTC);
+        }
+    }
+
+    /**
      * A regular backup.
      *
      * @param file the file
      * @param time when the backup was started, in seconds
+     * @param kind why the backup was saved
      */
-    public record Entry(Path file, Instant time) {}
+    public record Entry(Path file, Instant time, Kind kind) {}
 
     /**
      * A regular backup without damage.
@@ -93,15 +110,15 @@ public final class BackupArchive {
      *
      * @param epochId the epoch that is expected; the summary of the result has the actual one
      */
-    public Whole add(long epochId, Instant now, Source source) throws IOException {
+    public Whole add(Kind kind, long epochId, Instant now, Source source) throws IOException {
         Path work = Files.createDirectory(work(epochId));
         AutoDeleted temporary = () -> DurableFile.deleteFolder(work);
         try (temporary) {
-            Path saved = work.resolve(NAME.format(now));
+            Path saved = work.resolve(kind.fileName.format(now));
             BackupSummary summary = source.saveAs(saved);
-            Entry entry = entryAt(now);
+            Entry entry = entryAt(kind, now);
             while (!publish(saved, entry.file())) {
-                entry = entryAt(entry.time().minusSeconds(1));
+                entry = entryAt(kind, entry.time().minusSeconds(1));
             }
             DurableFile.syncFolder(folder);
             return new Whole(entry, summary);
@@ -130,14 +147,14 @@ public final class BackupArchive {
     }
 
     /**
-     * Returns the newest backup of this epoch without damage that was started until now. A clock that was wrong for a while can have
+     * Returns the newest backup of this kind and epoch without damage that was started until now. A clock that was wrong for a while can have
      * given a backup a later time, which says nothing about its age.
      */
-    public Optional<Whole> newestWhole(long epochId, Instant now) throws IOException {
+    public Optional<Whole> newestWhole(Kind kind, long epochId, Instant now) throws IOException {
         List<Entry> newestFirst = new ArrayList<>(entries());
         Collections.reverse(newestFirst);
         for (Entry entry : newestFirst) {
-            if (!entry.time().isAfter(now)) {
+            if (entry.kind() == kind && !entry.time().isAfter(now)) {
                 try {
                     BackupSummary summary = BackupFile.verify(entry.file());
                     if (summary.epochId() == epochId) {
@@ -194,12 +211,13 @@ public final class BackupArchive {
     }
 
     /**
-     * Keeps this number of backups of one epoch: the newest one and those right before it. Backups with a later time come from a
+     * Keeps this number of backups of one epoch and kind: the newest one and those right before it. Backups with a later time come from a
      * clock that was or is wrong, so their age is unknown. They stay, and do not count, like those of another or an unknown epoch.
      * Deletes nothing if the newest one is gone.
      */
     public void keep(int count, Whole newest, Contents contents) throws IOException {
         List<Entry> own = new ArrayList<>(contents.of(newest.summary().epochId()));
+        own.removeIf(entry -> entry.kind() != newest.entry().kind());
         own.retainAll(new HashSet<>(entries()));
         for (Entry old : own.subList(0, Math.max(0, own.indexOf(newest.entry()) + 1 - count))) {
             DurableFile.delete(old.file());
@@ -221,8 +239,8 @@ public final class BackupArchive {
         return folder.resolve(WORK + Long.toHexString(epochId));
     }
 
-    private Entry entryAt(Instant time) {
-        return new Entry(folder.resolve(NAME.format(time)), time.truncatedTo(ChronoUnit.SECONDS));
+    private Entry entryAt(Kind kind, Instant time) {
+        return new Entry(folder.resolve(kind.fileName.format(time)), time.truncatedTo(ChronoUnit.SECONDS), kind);
     }
 
     private interface AutoDeleted extends AutoCloseable {
@@ -235,8 +253,13 @@ public final class BackupArchive {
     }
 
     private static Optional<Entry> entry(Path file) {
+        return entry(file, Kind.SCHEDULED).or(() -> entry(file, Kind.AFTER_CHANGE));
+    }
+
+    private static Optional<Entry> entry(Path file, Kind kind) {
         try {
-            return Optional.of(new Entry(file, NAME.parse(String.valueOf(file.getFileName()), Instant::from)));
+            return Optional.of(
+                    new Entry(file, kind.fileName.parse(String.valueOf(file.getFileName()), Instant::from), kind));
         } catch (DateTimeParseException foreign) {
             return Optional.empty();
         }

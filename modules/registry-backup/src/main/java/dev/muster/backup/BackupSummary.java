@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.backup;
 
+import dev.muster.core.CriticalChanges;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.keyspace.Ceiling;
@@ -33,6 +34,7 @@ import java.util.Map;
  * @param firstEvent the sequence of the oldest included event
  * @param lastEvent the sequence of the newest event
  * @param stateHash the state hash at that revision
+ * @param fingerprint the fingerprint of {@link CriticalChanges}
  * @param bytes the size of the backup in bytes
  */
 public record BackupSummary(
@@ -53,6 +55,7 @@ public record BackupSummary(
         long firstEvent,
         long lastEvent,
         long stateHash,
+        long fingerprint,
         long bytes) {
 
     public BackupSummary {
@@ -110,6 +113,7 @@ public record BackupSummary(
                 state.events().firstSequence(),
                 state.events().lastSequence(),
                 state.stateHash(),
+                CriticalChanges.fingerprint(state),
                 bytes);
     }
 }

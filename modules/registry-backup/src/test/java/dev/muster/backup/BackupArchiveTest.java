@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.muster.backup.BackupArchive.Contents;
 import dev.muster.backup.BackupArchive.Entry;
+import dev.muster.backup.BackupArchive.Kind;
 import dev.muster.backup.BackupArchive.Whole;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,18 +40,37 @@ final class BackupArchiveTest {
 
         assertThat(added)
                 .isEqualTo(new Entry(
-                        folder.resolve("muster-2026-12-22T144207Z.backup"), Instant.parse("2026-12-22T14:42:07Z")));
+                        folder.resolve("muster-2026-12-22T144207Z.backup"), Instant.parse("2026-12-22T14:42:07Z"), Kind.SCHEDULED));
         assertThat(archive.entries()).containsExactly(added);
+    }
+
+    @Test
+    void bothKindsSortByTimeAndNeitherReplacesTheOther() throws IOException {
+        Whole oldest = add(NOW.minusSeconds(9), encoded);
+        addAfterChange(NOW.minusSeconds(1));
+        Whole change = addAfterChange(NOW);
+        Whole scheduled = add(NOW, encoded);
+
+        archive.keep(1, change, archive.read());
+        archive.keep(2, scheduled, archive.read());
+
+        assertThat(change.entry().file()).hasFileName("muster-2026-12-22T144207Z.after-change.backup");
+        assertThat(archive.entries()).containsExactly(oldest.entry(), change.entry(), scheduled.entry());
+        assertThat(archive.newestWhole(Kind.AFTER_CHANGE, EPOCH, NOW)).contains(change);
+    }
+
+    private Whole addAfterChange(Instant time) throws IOException {
+        return archive.add(Kind.AFTER_CHANGE, EPOCH, time, file -> BackupFile.verify(Files.write(file, encoded)));
     }
 
     @Test
     void twoClustersThatSaveInTheSameSecondDoNotDisturbEachOther() throws IOException {
         byte[] foreign = new TestRegistry(OTHER_EPOCH).encoded();
 
-        Whole own = archive.add(EPOCH, NOW, file -> {
+        Whole own = archive.add(Kind.SCHEDULED, EPOCH, NOW, file -> {
             Files.write(file, encoded);
             archive.deleteLeftovers(OTHER_EPOCH);
-            archive.tryRestore(archive.add(OTHER_EPOCH, NOW, other -> BackupFile.verify(Files.write(other, foreign))));
+            archive.tryRestore(archive.add(Kind.SCHEDULED, OTHER_EPOCH, NOW, other -> BackupFile.verify(Files.write(other, foreign))));
             return BackupFile.verify(file);
         });
 
@@ -75,7 +95,7 @@ final class BackupArchiveTest {
         archive.keep(2, newest, archive.read());
 
         assertThat(archive.entries()).containsExactly(unknown, older, second, between, newest.entry());
-        assertThat(archive.newestWhole(OTHER_EPOCH, NOW)).map(Whole::entry).contains(between);
+        assertThat(archive.newestWhole(Kind.SCHEDULED, OTHER_EPOCH, NOW)).map(Whole::entry).contains(between);
     }
 
     @Test
@@ -119,7 +139,7 @@ final class BackupArchiveTest {
         Files.write(damaged.file(), new byte[] {1, 2, 3});
         save("2031-01-01T00:00:00Z");
 
-        assertThat(archive.newestWhole(EPOCH, NOW)).map(Whole::entry).contains(whole);
+        assertThat(archive.newestWhole(Kind.SCHEDULED, EPOCH, NOW)).map(Whole::entry).contains(whole);
         assertThat(archive.read().problems())
                 .singleElement()
                 .satisfies(problem ->
@@ -129,7 +149,7 @@ final class BackupArchiveTest {
     @Test
     void aTrialRestoreLeavesNothing() throws IOException {
         Entry entry = save("2026-12-20T00:00:00Z").entry();
-        Whole whole = archive.newestWhole(EPOCH, NOW).orElseThrow();
+        Whole whole = archive.newestWhole(Kind.SCHEDULED, EPOCH, NOW).orElseThrow();
 
         archive.tryRestore(whole);
         assertThat(files()).containsExactly(entry.file());
@@ -161,7 +181,7 @@ final class BackupArchiveTest {
     }
 
     private Whole add(Instant time, byte[] backup) throws IOException {
-        return archive.add(EPOCH, time, file -> BackupFile.verify(Files.write(file, backup)));
+        return archive.add(Kind.SCHEDULED, EPOCH, time, file -> BackupFile.verify(Files.write(file, backup)));
     }
 
     private List<Path> files() throws IOException {

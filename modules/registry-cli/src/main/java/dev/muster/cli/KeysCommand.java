@@ -6,6 +6,7 @@ import dev.muster.cli.context.ClusterAvailability;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.context.SinceArgument;
+import dev.muster.cli.output.BackupView;
 import dev.muster.cli.output.JsonFields;
 import dev.muster.cli.output.KeySetView;
 import dev.muster.cli.output.KeyspaceView;
@@ -38,8 +39,7 @@ final class KeysCommand {
     private static final String NAME_HELP = "The keyspace.";
     private static final String UNCONFIRMED = "nothing was changed: repeat the command with --yes";
     private static final String NEW_BACKUP =
-            "save a new backup now ('muster backup save FILE'): older ones lack this change, "
-                    + "so their restore can issue numbers twice";
+            "older backups lack this change, so their restore can issue numbers twice: " + BackupView.NEW_BACKUP;
     private static final String SAFE_NUMBER = "above all key sets and reserves that were handed out, "
             + "which can be far above the number that was used last";
     private static final int MIN_WIDTH_WITH_EPOCH = 96;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli;
 
+import dev.muster.client.BackupNeed;
 import dev.muster.client.ClusterAdmin;
 import dev.muster.client.JoinStep;
 import dev.muster.client.Member;
@@ -21,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The nodes of {@link FakeMuster}. They return the answers that a test sets. Not thread-safe. */
@@ -206,6 +208,17 @@ public final class FakeCluster implements ClusterAdmin {
                 .filter(node -> node.endpoint().equals(endpoint))
                 .findFirst()
                 .orElseThrow());
+    }
+
+    /** Has had no change that a backup could lack. */
+    @Override
+    public Optional<BackupNeed> backupNeed() {
+        return Optional.of(new BackupNeed(POSITION, 0, true, 0, false, 0, 0, false));
+    }
+
+    @Override
+    public Optional<BackupNeed> backupNeed(String endpoint) {
+        return backupNeed();
     }
 
     @Override

@@ -243,6 +243,19 @@ final class KeysCommandTest {
         assertThat(restored.run("keys", "ls").messages()).doesNotContain("begin closed");
     }
 
+    @Test
+    void statusReportsARestoreThatStillClosesNewKeyspaces() {
+        Shell restored = new Shell();
+        restored.muster.cluster.status.add(FakeCluster.leader("a", 7440));
+        int exitCode = restored.run("status").exitCode();
+        restored.muster.keyspaces.newOnesClosed = true;
+
+        Run status = restored.run("status");
+
+        assertThat(status.messages()).contains("warning: after the restore, new keyspaces", "allow-new");
+        assertThat(status.exitCode()).isEqualTo(exitCode);
+    }
+
     private Run keys(String words) {
         return shell.run(("keys " + words).split(" ", -1));
     }

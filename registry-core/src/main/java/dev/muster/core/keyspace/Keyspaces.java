@@ -119,6 +119,19 @@ public final class Keyspaces {
         return featureLevel < FEATURE_LEVEL ? 0 : sums.settledBytes();
     }
 
+    /** The fingerprint of all definitions, and of which keyspaces are open in this epoch. Issuing numbers does not change it. */
+    public long definitions(long epochId) {
+        return definitions(all(), epochId) + definitions(retired(), epochId);
+    }
+
+    private static long definitions(Iterable<Keyspace> keyspaces, long epochId) {
+        long sum = 0;
+        for (Keyspace keyspace : keyspaces) {
+            sum += Fingerprint.mix(keyspace.spec().fingerprint(), keyspace.recover(epochId) == null ? 0 : 1);
+        }
+        return sum;
+    }
+
     public long fingerprint() {
         long content = Fingerprint.mix(listed.size(), sums.fingerprint());
         return closesNewOnes ? Fingerprint.mix(content, 1) : content;

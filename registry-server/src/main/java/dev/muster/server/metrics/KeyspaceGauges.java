@@ -56,6 +56,10 @@ final class KeyspaceGauges {
                 "The used part of the range of the fullest keyspace, 0 to 1.",
                 series -> series.call(
                         keyspaces().mapToDouble(KeyspaceGauges::usedShare).max().orElse(0)));
+        factory.gauge(
+                "muster_new_keyspaces_closed",
+                "1 while new keyspaces below 96 bits begin closed, from a restore until 'muster keys allow-new'.",
+                series -> series.call(current.get().keyspaces().closesNewOnes() ? 1 : 0));
     }
 
     private Stream<Keyspace> keyspaces() {

@@ -163,6 +163,7 @@ public final class RpcServices {
                 node,
                 backend,
                 () -> tls.certificateExpiry().getOrDefault(NodeTls.NODE, Instant.EPOCH),
+                backups.sent(),
                 unary,
                 platform::nanos);
         accessChecks.addAll(List.of(sessions::checkAccess, watches::checkAccess));

@@ -256,6 +256,7 @@ final class MetricsTest {
             assertThat(series()).containsEntry("muster_keyspaces{state=\"" + state + "\"}", 1.0);
         }
         assertThat(page()).doesNotContain("secret");
+        assertThat(series()).containsEntry("muster_new_keyspaces_closed", 0.0);
     }
 
     private static CreateKeyspaceRequest.Builder thousandNumbers(String name) {

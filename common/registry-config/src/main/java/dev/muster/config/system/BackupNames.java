@@ -13,10 +13,15 @@ public final class BackupNames {
 
     /** The time between two regular backups. Followed backups have none. */
     public static final String INTERVAL = "interval";
-    /** When the newest good regular backup was started. */
+    /** When the newest good scheduled backup was started. */
     public static final String LAST_GOOD = "last-good";
     /** The id of the epoch of that backup, in hexadecimal digits. Release 0.3.0 does not write it. */
     public static final String EPOCH = "epoch";
+    /**
+     * The fingerprint of the keyspaces and the feature level in the backup of {@link #REVISION}, in hexadecimal digits. Releases up to
+     * 0.6.0 do not write it, and save no backup after a change.
+     */
+    public static final String FINGERPRINT = "fingerprint";
     /** The number of regular backups of other epochs in the folder; absent if there are none. */
     public static final String FOREIGN = "foreign";
     /** Why the last regular backup failed. */

@@ -39,7 +39,7 @@ public final class RegisteredBackups {
             return BackupReports.UNREACHABLE;
         }
         try {
-            return new BackupReports(reports(instances(client), nodes, now), "");
+            return new BackupReports(reports(list(client).instances(), nodes, now), "");
         } catch (MusterException e) {
             return new BackupReports(List.of(), e.detail());
         }
@@ -61,15 +61,18 @@ public final class RegisteredBackups {
                 .toList();
     }
 
-    private static List<ServiceInstance> instances(MusterClient client) {
+    /** The instances of the service, which describe only backups of this epoch. */
+    record Listed(long epochId, List<ServiceInstance> instances) {}
+
+    static Listed list(MusterClient client) {
         LookupResult found = client.lookup(LookupQuery.of(BackupNames.SERVICE)
                 .namespace(SystemNames.NAMESPACE)
                 .withNotServing()
                 .consistency(Consistency.LOCAL));
         String epoch = Long.toHexString(found.position().epochId());
-        return found.instances().stream()
-                .map(instance -> within(epoch, instance))
-                .toList();
+        return new Listed(
+                found.position().epochId(),
+                found.instances().stream().map(instance -> within(epoch, instance)).toList());
     }
 
     /** A restored cluster has the instances of the former one, whose backups are not its own. */
@@ -80,10 +83,11 @@ public final class RegisteredBackups {
         }
         metadata.remove(BackupNames.LAST_GOOD);
         metadata.remove(BackupNames.REVISION);
+        metadata.remove(BackupNames.FINGERPRINT);
         return instance.metadata(metadata);
     }
 
-    private static boolean isLast(ServiceInstance instance) {
+    static boolean isLast(ServiceInstance instance) {
         return instance.id().endsWith(BackupNames.LAST);
     }
 
@@ -145,7 +149,7 @@ public final class RegisteredBackups {
                 instance.status() == InstanceStatus.DOWN);
     }
 
-    private static long number(ServiceInstance instance, String key) {
+    static long number(ServiceInstance instance, String key) {
         String text = instance.metadata().getOrDefault(key, "");
         return text.matches("[0-9]{1,18}") ? Long.parseLong(text) : 0;
     }

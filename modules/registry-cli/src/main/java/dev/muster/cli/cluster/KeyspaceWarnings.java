@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.cluster;
 
+import dev.muster.cli.output.KeyspaceView;
+import dev.muster.client.BackupNeed;
 import dev.muster.client.Consistency;
 import dev.muster.client.KeyspaceDetails;
+import dev.muster.client.KeyspaceOverview;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import java.util.Comparator;
@@ -18,20 +21,41 @@ public final class KeyspaceWarnings {
 
     private KeyspaceWarnings() {}
 
-    /** Returns those that the caller may see: closed keyspaces first, then the fullest. */
+    /** Returns those that the caller may see: an unfinished restore first, then closed keyspaces, then the fullest. */
     public static List<String> read(MusterClient client) {
         try {
-            return shortened(client.keyspaces().overview(Consistency.LOCAL).keyspaces().stream()
+            KeyspaceOverview visible = visible(client);
+            List<String> named = shortened(visible.keyspaces().stream()
                     .sorted(Comparator.comparing((KeyspaceDetails keyspace) ->
                                     !keyspace.info().closed())
                             .thenComparingDouble(keyspace -> -keyspace.usedShare()))
                     .flatMap(keyspace -> keyspace.warning().stream())
                     .toList());
+            return visible.newOnesClosed()
+                    ? Stream.concat(Stream.of(KeyspaceView.NEW_ONES_CLOSED), named.stream()).toList()
+                    : named;
         } catch (MusterException e) {
-            boolean isDenied = e.reason() == MusterException.Reason.PERMISSION_DENIED
-                    || e.reason() == MusterException.Reason.UNAUTHENTICATED;
-            return isDenied ? List.of() : List.of("the keyspaces could not be read: " + e.detail());
+            return isDenied(e) ? List.of() : List.of("the keyspaces could not be read: " + e.detail());
         }
+    }
+
+    /** On a host, commands run with the role of the keeper, which may list no keyspace. */
+    private static KeyspaceOverview visible(MusterClient client) {
+        try {
+            return client.keyspaces().overview(Consistency.LOCAL);
+        } catch (MusterException e) {
+            if (!isDenied(e)) {
+                throw e;
+            }
+            return new KeyspaceOverview(
+                    List.of(),
+                    client.cluster().backupNeed().filter(BackupNeed::newKeyspacesClosed).isPresent());
+        }
+    }
+
+    private static boolean isDenied(MusterException e) {
+        return e.reason() == MusterException.Reason.PERMISSION_DENIED
+                || e.reason() == MusterException.Reason.UNAUTHENTICATED;
     }
 
     private static List<String> shortened(List<String> all) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.cluster;
 
+import dev.muster.cli.backup.MissingChanges;
 import dev.muster.cli.backup.RegisteredBackups;
 import dev.muster.cli.context.ClusterAvailability;
 import dev.muster.cli.context.Context;
@@ -48,6 +49,7 @@ public final class StatusCommand implements Callable<Integer> {
         List<NodeAnswer<NodeStatus>> nodes = cluster.answers();
         List<String> problems = ClusterHealth.problems(cluster);
         BackupReports backups = RegisteredBackups.reports(client, nodes, Instant.now());
+        List<String> missing = backups.failure().isEmpty() ? MissingChanges.read(client, nodes) : List.of();
         SitesView sites = RegisteredSites.read(client, nodes, Instant.now());
         List<MaintenanceAdmin.Entry> maintenance =
                 ClusterAvailability.isUnreachable(nodes) ? List.of() : RunningMaintenance.read(client, "");
@@ -58,8 +60,8 @@ public final class StatusCommand implements Callable<Integer> {
                 cluster.nodes(),
                 () -> KeyspaceView.addWarnings(
                         MaintenanceView.addTo(
-                                StatusView.document(
-                                        cluster.nodes(), problems, backups, sites, cluster.failuresTolerated()),
+                                StatusView.addBackupWarnings(StatusView.document(
+                                        cluster.nodes(), problems, backups, sites, cluster.failuresTolerated()), missing),
                                 maintenance),
                         keyspaces));
         ClusterAvailability.requireReachable(context.settings(), nodes);
@@ -67,6 +69,7 @@ public final class StatusCommand implements Callable<Integer> {
         if (!backups.failure().isEmpty()) {
             output.printMessage(backups.failureSentence());
         }
+        missing.forEach(warning -> output.printMessage("warning: " + warning));
         sites.sentences().forEach(output::printMessage);
         MaintenanceView.mention(output, maintenance);
         ClusterHealth.outsiders(cluster).ifPresent(output::printMessage);

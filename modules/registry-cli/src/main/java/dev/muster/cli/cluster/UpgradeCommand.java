@@ -6,6 +6,7 @@ import dev.muster.cli.context.ClusterAvailability;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.BackupReport;
+import dev.muster.cli.output.BackupView;
 import dev.muster.cli.output.JsonFields;
 import dev.muster.cli.output.Output;
 import dev.muster.cli.output.UpgradeStep;
@@ -80,6 +81,8 @@ public final class UpgradeCommand {
                             "feature level " + level + " is active",
                             List.of(Integer.toString(level)),
                             () -> new JsonFields().number("featureLevel", level).toObject());
+            context.output()
+                    .printMessage("the restore of an older backup returns to its feature level: " + BackupView.NEW_BACKUP);
         });
     }
 }

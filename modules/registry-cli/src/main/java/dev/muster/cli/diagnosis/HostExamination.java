@@ -2,6 +2,7 @@
 package dev.muster.cli.diagnosis;
 
 import com.google.gson.JsonObject;
+import dev.muster.cli.backup.MissingChanges;
 import dev.muster.cli.backup.RegisteredBackups;
 import dev.muster.cli.cluster.ClusterHealth;
 import dev.muster.cli.cluster.ClusterNodes;
@@ -182,6 +183,11 @@ final class HostExamination {
             // Notes, because the registry works as it should, and scripts rely on the exit code.
             for (String warning : KeyspaceWarnings.read(client)) {
                 found.add(Finding.ofMessage(Severity.NOTE, "keyspaces", warning, "see 'muster keys ls'"));
+            }
+            if (backups.failure().isEmpty()) {
+                for (String warning : MissingChanges.read(client, nodes.answers())) {
+                    found.add(Finding.ofMessage(Severity.NOTE, "backup", warning, "see 'muster status'"));
+                }
             }
             found.addAll(CredentialFindings.of(client, nodes.answers(), Instant.now()));
             found.addAll(SiteFindings.of(RegisteredSites.read(client, nodes.answers(), Instant.now())));

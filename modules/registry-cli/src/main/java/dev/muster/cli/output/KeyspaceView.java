@@ -15,7 +15,7 @@ import java.util.List;
  * large numbers. Stateless.
  */
 public final class KeyspaceView {
-    public static final String NEW_ONES_CLOSED = "after the restore, new keyspaces of fewer than 96 bits begin closed: "
+    public static final String NEW_ONES_CLOSED = "after the restore, new keyspaces of fewer than 96 bits begin closed; "
             + "create and resume those that the backup lacks, then run 'muster keys allow-new'";
 
     public static final Columns<KeyspaceDetails> COLUMNS = Columns.<KeyspaceDetails>none()

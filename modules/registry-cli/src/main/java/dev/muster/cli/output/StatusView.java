@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.output;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.muster.client.NodeStatus;
 import dev.muster.client.UnreachablePort;
@@ -67,6 +68,16 @@ public final class StatusView {
         sites.put(fields);
         failuresTolerated.ifPresent(count -> fields.number("failuresTolerated", count));
         return fields.toObject();
+    }
+
+    /** Adds the warnings about changes that backups lack, if there are any. */
+    public static JsonObject addBackupWarnings(JsonObject document, List<String> warnings) {
+        if (!warnings.isEmpty()) {
+            JsonArray texts = new JsonArray();
+            warnings.forEach(texts::add);
+            document.add("backupWarnings", texts);
+        }
+        return document;
     }
 
     private static JsonObject json(NodeRow node) {

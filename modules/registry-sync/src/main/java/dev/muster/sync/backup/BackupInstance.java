@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.sync.backup;
 
-import dev.muster.backup.BackupArchive.Whole;
+import dev.muster.backup.BackupSummary;
 import dev.muster.client.Endpoint;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.InstanceStatus;
@@ -44,20 +44,20 @@ final class BackupInstance {
     }
 
     /** Describes the last good backup in such a folder. This instance has no lease, so it stays when the process ends. */
-    static ServiceInstance last(Path folder, Duration interval, Whole backup) {
+    static ServiceInstance last(Path folder, Duration interval, GoodBackups backups) {
         return withLastGood(
                 describe(folder, idPrefix(HostName.orElse("localhost")), BackupNames.LAST)
                         .metadata(BackupNames.INTERVAL, interval.toString()),
-                backup);
+                backups);
     }
 
-    /** Returns a copy with the time, the epoch and the revision of this backup. */
-    static ServiceInstance withLastGood(ServiceInstance instance, Whole backup) {
-        return instance.metadata(BackupNames.LAST_GOOD, backup.entry().time().toString())
-                .metadata(BackupNames.EPOCH, Long.toHexString(backup.summary().epochId()))
-                .metadata(
-                        BackupNames.REVISION,
-                        Long.toUnsignedString(backup.summary().revision()));
+    /** Returns a copy with the time of the scheduled backup, from which readers derive the next one, and the content of the newest. */
+    static ServiceInstance withLastGood(ServiceInstance instance, GoodBackups backups) {
+        BackupSummary newest = backups.newest().summary();
+        return instance.metadata(BackupNames.LAST_GOOD, backups.scheduled().entry().time().toString())
+                .metadata(BackupNames.EPOCH, Long.toHexString(newest.epochId()))
+                .metadata(BackupNames.REVISION, Long.toUnsignedString(newest.revision()))
+                .metadata(BackupNames.FINGERPRINT, Long.toHexString(newest.fingerprint()));
     }
 
     /** Uses only characters that are valid at each feature level. */

@@ -4,6 +4,8 @@ package dev.muster.sync.backup;
 import static com.google.common.collect.Comparators.max;
 import static com.google.common.collect.Comparators.min;
 
+import dev.muster.backup.BackupArchive.Entry;
+import dev.muster.backup.BackupArchive.Kind;
 import dev.muster.config.Values;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +20,11 @@ public record BackupPlan(Duration every, int keep, Optional<Path> program) {
     private static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
     private static final Duration MAX_INTERVAL = Duration.ofDays(365);
     private static final int MAX_KEPT = 10_000;
+
+    /** How many backups after changes are kept in addition to the scheduled ones. */
+    static final int KEPT_AFTER_CHANGES = 3;
+    /** Bounds the load and the copies of a flood of changes, and leaves half of the promised minute to notice and to save. */
+    static final Duration CHANGE_GAP = Duration.ofSeconds(30);
 
     private static final int RETRIES_PER_INTERVAL = 10;
     private static final Duration MIN_RETRY = Duration.ofSeconds(1);
@@ -74,6 +81,12 @@ public record BackupPlan(Duration every, int keep, Optional<Path> program) {
     Duration untilDue(Instant newest, Instant now) {
         // A clock that was wrong for a while must not delay the next backup.
         return newest.isAfter(now) ? Duration.ZERO : Duration.between(now, newest.plus(every));
+    }
+
+    /** Returns whether a backup after a change may follow the newest one now. Its name then has a later second. */
+    static boolean mayFollow(Entry newest, Instant now) {
+        Duration gap = newest.kind() == Kind.AFTER_CHANGE ? CHANGE_GAP : MIN_INTERVAL;
+        return newest.time().isAfter(now) || !newest.time().plus(gap).isAfter(now);
     }
 
     /** Returns the options for another command with the same plan. */

@@ -4,7 +4,9 @@ package dev.muster.sync.backup;
 import dev.muster.backup.BackupArchive;
 import dev.muster.backup.BackupArchive.Contents;
 import dev.muster.backup.BackupArchive.Entry;
+import dev.muster.backup.BackupArchive.Kind;
 import dev.muster.backup.BackupArchive.Whole;
+import dev.muster.client.BackupNeed;
 import dev.muster.client.Change;
 import dev.muster.client.MusterClient;
 import dev.muster.config.DurationText;
@@ -16,16 +18,19 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
 
 /**
- * One round of regular backups: saves a backup if one is due, restores it on trial, reads all kept backups, hands the new one
- * to the program of the user, deletes old ones, and registers the new one as the last good backup. After a failure, the next
+ * One round of regular backups: saves a backup if one is due or a change needs one, reads all kept backups, restores the new
+ * one on trial, hands it to the program of the user, deletes old ones, and registers the new one as the last good backup. After a failure, the next
  * round continues where this one has stopped. Only backups of the current epoch of the cluster count. Not thread-safe.
  *
- * <p>After a failure nothing is deleted: a folder that grows is better than one without a good backup. Backups of other
+ * <p>After a failure no scheduled backup is deleted: a folder that grows is better than one without a good backup. Backups of other
  * epochs stay, so that a cluster that has lost its data does not replace them. The last good backup is an instance
  * without a lease, because the event log is too long to search for each {@code muster status}, and forgets.
  */
@@ -35,13 +40,13 @@ final class BackupRound {
     private final Path folder;
     private final BackupPlan plan;
     private final BackupArchive archive;
-    private Optional<Whole> newest = Optional.empty();
+    private Optional<GoodBackups> newest = Optional.empty();
     /** The number of backups of other epochs in the folder. */
     private int foreign;
-    /** The last backup that this process has saved. */
-    private @Nullable Entry saved;
-    /** The backup that was restored on trial and handed to the program. */
-    private @Nullable Entry completed;
+    /** The last backups that this process has saved. */
+    private final Map<Kind, Entry> saved = new EnumMap<>(Kind.class);
+    /** Those of the newest backups that were restored on trial and handed to the program. */
+    private final Set<Entry> completed = new HashSet<>();
 
     BackupRound(BackupContext context, MusterClient client, Path folder, BackupPlan plan) {
         this.context = context;
@@ -54,17 +59,21 @@ final class BackupRound {
     /**
      * The result of a round.
      *
-     * @param newest the newest good backup, if there is one
+     * @param newest the newest good backups, if there are any
      * @param foreign the number of backups of other epochs in the folder
      * @param problem why the round failed; empty if it succeeded
      */
-    record Result(Optional<Whole> newest, int foreign, String problem) {}
+    record Result(Optional<GoodBackups> newest, int foreign, String problem) {}
 
-    /** Runs the round. Never throws, because the next round may succeed. */
-    Result run(Instant now) {
+    /**
+     * Runs the round. Never throws, because the next round may succeed.
+     *
+     * @param need what the cluster has last asked for; empty if that is unknown
+     */
+    Result run(Instant now, Optional<BackupNeed> need) {
         String problem = "";
         try {
-            runSteps(now);
+            runSteps(now, need);
         } catch (IOException e) {
             problem = context.describe(new UncheckedIOException(FileProblem.text(e), e));
         } catch (RuntimeException | OutOfMemoryError e) {
@@ -73,34 +82,46 @@ final class BackupRound {
         return new Result(newest, foreign, problem);
     }
 
-    private void runSteps(Instant now) throws IOException {
+    private void runSteps(Instant now, Optional<BackupNeed> need) throws IOException {
         long epochId = ClusterEpoch.ask(client);
-        newest = newest.filter(backup -> backup.summary().epochId() == epochId);
+        newest = newest.filter(backups -> backups.epochId() == epochId);
         archive.deleteLeftovers(epochId);
-        Whole current = current(epochId, now);
-        boolean isNew = !current.entry().equals(completed);
-        if (isNew) {
-            archive.tryRestore(current);
-            newest = Optional.of(current);
-        }
+        GoodBackups current = current(epochId, now, need);
         Contents contents = archive.read();
-        countForeign(contents, current);
-        if (isNew) {
+        // Before any failure, because a flood of changes would otherwise fill the disk.
+        if (current.afterChange().isPresent()) {
+            keep(BackupPlan.KEPT_AFTER_CHANGES, current.afterChange().get(), epochId, contents);
+        }
+        completed.retainAll(current.all().stream().map(Whole::entry).toList());
+        List<Whole> added = current.all().stream()
+                .filter(backup -> !completed.contains(backup.entry()))
+                .toList();
+        for (Whole backup : added) {
+            archive.tryRestore(backup);
+        }
+        newest = Optional.of(current);
+        countForeign(contents, current.scheduled());
+        for (Whole backup : added) {
             // Also if an old backup is damaged, because copies elsewhere are then needed most.
-            plan.program()
-                    .ifPresent(program -> handOver(program, current.entry().file()));
-            completed = current.entry();
+            plan.program().ifPresent(program -> handOver(program, backup.entry().file()));
+            completed.add(backup.entry());
         }
         if (!contents.problems().isEmpty()) {
             throw damage(contents.problems());
         }
-        // The time of any other backup can come from a wrong clock, so that it is older than those that would be
-        // deleted. If the endpoints lead to two clusters, a backup is saved in each round, and would soon replace all
-        // others.
-        if (current.entry().equals(saved) && current.summary().epochId() == epochId) {
-            archive.keep(plan.keep(), current, contents);
-        }
+        keep(plan.keep(), current.scheduled(), epochId, contents);
         client.writeDirect(Change.register(BackupInstance.last(folder, plan.every(), current)));
+    }
+
+    /**
+     * Only a backup that this process has saved replaces others. The time of any other backup can come from a wrong clock, so
+     * that it is older than those that would be deleted. If the endpoints lead to two clusters, a backup is saved in each round, and
+     * would soon replace all others.
+     */
+    private void keep(int count, Whole backup, long epochId, Contents contents) throws IOException {
+        if (backup.entry().equals(saved.get(backup.entry().kind())) && backup.summary().epochId() == epochId) {
+            archive.keep(count, backup, contents);
+        }
     }
 
     private void handOver(Path program, Path backup) {
@@ -125,17 +146,24 @@ final class BackupRound {
         foreign = count;
     }
 
-    /** Returns the newest backup of the epoch, which is saved now if there is none or the last one is too old. */
-    private Whole current(long epochId, Instant now) throws IOException {
-        Optional<Whole> last = archive.newestWhole(epochId, now);
-        if (last.isPresent()) {
-            newest = last;
-            if (plan.untilDue(last.get().entry().time(), now).compareTo(Duration.ZERO) > 0) {
-                return last.get();
+    /** Returns the newest backups of the epoch. Saves one if there is none, the last one is too old, or it lacks a change. */
+    private GoodBackups current(long epochId, Instant now, Optional<BackupNeed> need) throws IOException {
+        Optional<Whole> scheduled = archive.newestWhole(Kind.SCHEDULED, epochId, now);
+        if (scheduled.isPresent()) {
+            GoodBackups found = new GoodBackups(scheduled.get(), archive.newestWhole(Kind.AFTER_CHANGE, epochId, now));
+            newest = Optional.of(found);
+            if (plan.untilDue(scheduled.get().entry().time(), now).compareTo(Duration.ZERO) > 0) {
+                return need.isPresent() && found.needAnother(need.get(), now)
+                        ? new GoodBackups(scheduled.get(), Optional.of(save(Kind.AFTER_CHANGE, epochId, now)))
+                        : found;
             }
         }
-        Whole added = archive.add(epochId, now, file -> context.save(client, file));
-        saved = added.entry();
+        return new GoodBackups(save(Kind.SCHEDULED, epochId, now), Optional.empty());
+    }
+
+    private Whole save(Kind kind, long epochId, Instant now) throws IOException {
+        Whole added = archive.add(kind, epochId, now, file -> context.save(client, file));
+        saved.put(kind, added.entry());
         context.saved(added.entry().file(), added.summary());
         return added;
     }

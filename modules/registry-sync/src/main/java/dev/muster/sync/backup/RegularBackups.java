@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.sync.backup;
 
+import static com.google.common.collect.Comparators.min;
+
+import dev.muster.client.BackupNeed;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.config.DurationText;
+import dev.muster.host.Deadline;
 import dev.muster.host.StopSignal;
 import dev.muster.sync.backup.BackupRound.Result;
 import java.nio.file.Path;
@@ -17,13 +21,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Implements {@code muster backup run}: runs a {@link BackupRound} whenever a backup is due, and reports the results, until
- * the user stops the command. Rounds run on a thread of their own, so that one that hangs is reported, too. Not
+ * Implements {@code muster backup run}: runs a {@link BackupRound} whenever a backup is due or a change needs one, and
+ * reports the results, until the user stops the command. Rounds run on a thread of their own, so that one that hangs is reported, too. Not
  * thread-safe.
  */
 public final class RegularBackups {
     /** While this process waits for the next backup, the computer can sleep, and its clock and the cluster can change. */
     private static final Duration CHECK_INTERVAL = Duration.ofMinutes(1);
+
+    /** The role for backups may read neither events nor keyspaces, so this process asks a node for changes this often. */
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
     /** How long an interrupted round may take to delete its temporary files. */
     private static final Duration CLEAN_UP_TIMEOUT = Duration.ofSeconds(5);
@@ -38,6 +45,10 @@ public final class RegularBackups {
     private final ExecutorService worker = Executors.newSingleThreadExecutor(task -> new Thread(task, "backup-round"));
     private Result last = new Result(Optional.empty(), 0, "");
     private int failuresInARow;
+    /** The last answer of a node; empty before the first one. */
+    private Optional<BackupNeed> need = Optional.empty();
+
+    private boolean hasWarnedOfOldNode;
 
     private RegularBackups(
             BackupContext context,
@@ -90,7 +101,8 @@ public final class RegularBackups {
 
     /** Runs a round and waits until the next one is due. Returns whether to stop. */
     private boolean runRound() {
-        CompletableFuture<Result> result = CompletableFuture.supplyAsync(() -> round.run(Instant.now()), worker);
+        Optional<BackupNeed> known = need;
+        CompletableFuture<Result> result = CompletableFuture.supplyAsync(() -> round.run(Instant.now(), known), worker);
         if (!awaitStopOr(result, roundTime)) {
             String problem = "the backup still runs after " + DurationText.human(roundTime)
                     + "; check whether the disk of this folder hangs";
@@ -107,33 +119,84 @@ public final class RegularBackups {
             failuresInARow = 0;
             return awaitNext();
         }
-        Duration pause = plan.retry(++failuresInARow);
+        boolean hasFailedToSave = isChangeDue();
+        Duration usual = plan.retry(++failuresInARow);
+        Duration pause = hasFailedToSave ? min(usual, BackupPlan.CHANGE_GAP) : usual;
         context.log(now() + " failed, next attempt in " + DurationText.rough(pause) + ": " + last.problem());
-        return awaitStopOr(new CompletableFuture<>(), pause);
+        return awaitRetry(pause, hasFailedToSave);
     }
 
-    /** Waits until a backup is due, or the cluster has another epoch. Returns whether to stop. */
-    private boolean awaitNext() {
-        Duration left = untilNext();
-        while (left.compareTo(Duration.ZERO) > 0) {
-            Duration pause = left.compareTo(CHECK_INTERVAL) < 0 ? left : CHECK_INTERVAL;
-            // The client registers the folder anew when it moves to another cluster.
-            CompletableFuture<Void> registered = registration.registered();
-            if (awaitStopOr(registered, pause) && !registered.isDone()) {
+    /**
+     * Waits after a failure. A change ends the pause, because a failing program or a damaged old backup does not prevent a new
+     * one. A change that the round has failed to save does not. Returns whether to stop.
+     */
+    private boolean awaitRetry(Duration pause, boolean hasFailedToSave) {
+        Deadline retry = context.deadline(pause);
+        while (!retry.isExpired() && (hasFailedToSave || !isChangeDue())) {
+            if (awaitStopOr(new CompletableFuture<>(), retry.remaining(POLL_INTERVAL))) {
                 return true;
             }
-            registration.forgetRegistered();
-            left = hasOtherEpoch() ? Duration.ZERO : untilNext();
+            askForNeed();
         }
         return false;
     }
 
+    /** Waits until a backup is due, a change needs one, or the cluster has another epoch. Returns whether to stop. */
+    private boolean awaitNext() {
+        Duration left = untilNext();
+        Deadline epochCheck = context.deadline(CHECK_INTERVAL);
+        while (left.compareTo(Duration.ZERO) > 0) {
+            // The client registers the folder anew when it moves to another cluster.
+            CompletableFuture<Void> registered = registration.registered();
+            if (awaitStopOr(registered, min(left, POLL_INTERVAL)) && !registered.isDone()) {
+                return true;
+            }
+            askForNeed();
+            if (registered.isDone() || epochCheck.isExpired() || isNeedOfOtherEpoch()) {
+                registration.forgetRegistered();
+                epochCheck = context.deadline(CHECK_INTERVAL);
+                if (hasOtherEpoch()) {
+                    return false;
+                }
+            }
+            left = isChangeDue() ? Duration.ZERO : untilNext();
+        }
+        return false;
+    }
+
+    private void askForNeed() {
+        try {
+            need = client.cluster().backupNeed();
+        } catch (MusterException unknown) {
+            // No backup could be saved either. The next poll asks again, and 'muster status' warns of a missing change.
+            return;
+        }
+        if (need.isEmpty() && !hasWarnedOfOldNode) {
+            context.log("warning: the node does not report changes of keyspaces (expected: release 0.7.0 or newer); until the"
+                    + " nodes are upgraded, run 'muster backup save' after such a change");
+        }
+        hasWarnedOfOldNode = need.isEmpty();
+    }
+
+    private boolean isChangeDue() {
+        if (need.isEmpty()) {
+            return false;
+        }
+        BackupNeed asked = need.get();
+        return last.newest().map(good -> good.needAnother(asked, Instant.now())).orElse(asked.changed());
+    }
+
+    private boolean isNeedOfOtherEpoch() {
+        return need.isPresent() && !isOfEpoch(need.get().position().epochId());
+    }
+
+    private boolean isOfEpoch(long epochId) {
+        return last.newest().filter(newest -> newest.epochId() == epochId).isPresent();
+    }
+
     private boolean hasOtherEpoch() {
         try {
-            long epochId = ClusterEpoch.ask(client);
-            return last.newest()
-                    .filter(newest -> newest.summary().epochId() == epochId)
-                    .isEmpty();
+            return !isOfEpoch(ClusterEpoch.ask(client));
         } catch (MusterException unknown) {
             // No backup could be saved either. The next check asks again, and the next round reports a failure.
             return false;
@@ -142,7 +205,7 @@ public final class RegularBackups {
 
     private Duration untilNext() {
         return last.newest()
-                .map(newest -> plan.untilDue(newest.entry().time(), Instant.now()))
+                .map(newest -> plan.untilDue(newest.scheduled().entry().time(), Instant.now()))
                 .orElse(Duration.ZERO);
     }
 

@@ -3,7 +3,10 @@ package dev.muster.sync.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.backup.BackupArchive.Entry;
+import dev.muster.backup.BackupArchive.Kind;
 import dev.muster.config.DurationText;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -35,6 +38,19 @@ final class BackupPlanTest {
     @CsvSource({"1d, 24h", "90m, 90m", "1h30s, 3630s", "1500ms, 1500ms"})
     void theIntervalIsPassedOnUnchanged(String every, String passedOn) {
         assertThat(plan(every).arguments()).containsExactly("--every", passedOn, "--keep", "30");
+    }
+
+    @Test
+    void backupsAfterChangesKeepADistance() {
+        Instant time = Instant.parse("2027-01-01T00:00:00Z");
+        Entry scheduled = new Entry(Path.of("a"), time, Kind.SCHEDULED);
+        Entry afterChange = new Entry(Path.of("b"), time, Kind.AFTER_CHANGE);
+
+        assertThat(BackupPlan.mayFollow(scheduled, time.plusMillis(999))).isFalse();
+        assertThat(BackupPlan.mayFollow(scheduled, time.plusSeconds(1))).isTrue();
+        assertThat(BackupPlan.mayFollow(afterChange, time.plusSeconds(29))).isFalse();
+        assertThat(BackupPlan.mayFollow(afterChange, time.plusSeconds(30))).isTrue();
+        assertThat(BackupPlan.mayFollow(afterChange, time.minusSeconds(3600))).as("a clock that was set back").isTrue();
     }
 
     @Test

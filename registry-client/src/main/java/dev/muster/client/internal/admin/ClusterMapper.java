@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.client.internal.admin;
 
+import dev.muster.client.BackupNeed;
 import dev.muster.client.JoinStep;
 import dev.muster.client.LeaseStatus;
 import dev.muster.client.Member;
@@ -20,6 +21,7 @@ import dev.muster.v1.StatusResponse;
 import dev.muster.v1.TakeSnapshotResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** Converts messages about nodes and the cluster to values of the API. Stateless. */
 final class ClusterMapper {
@@ -66,6 +68,22 @@ final class ClusterMapper {
             case JOIN_STEP_CATCHING_UP -> JoinStep.CATCHING_UP;
             case JOIN_STEP_AWAITED, JOIN_STEP_UNSPECIFIED, UNRECOGNIZED -> JoinStep.AWAITED;
         };
+    }
+
+    static Optional<BackupNeed> backupNeed(StatusResponse status) {
+        if (!status.hasBackupNeed()) {
+            return Optional.empty();
+        }
+        dev.muster.v1.BackupNeed need = status.getBackupNeed();
+        return Optional.of(new BackupNeed(
+                MessageMapper.position(status.getHeader()),
+                need.getRevision(),
+                need.getExact(),
+                need.getFingerprint(),
+                need.getChanged(),
+                need.getSentRevision(),
+                need.getSentFingerprint(),
+                need.getNewKeyspacesClosed()));
     }
 
     static List<Member> members(List<dev.muster.v1.Member> members) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.client.internal.admin;
 
+import dev.muster.client.BackupNeed;
 import dev.muster.client.ClusterAdmin;
 import dev.muster.client.JoinStep;
 import dev.muster.client.LeaseStatus;
@@ -34,6 +35,7 @@ import dev.muster.v1.TakeSnapshotRequest;
 import dev.muster.v1.TransferLeadershipRequest;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -43,6 +45,8 @@ import java.util.stream.Stream;
 /** Administration of the cluster by unary calls. Thread-safe. */
 public final class GrpcClusterAdmin implements ClusterAdmin {
     private static final int LEASES_PER_PAGE = 1_000;
+    private static final StatusRequest WITH_BACKUP_NEED =
+            StatusRequest.newBuilder().setWithBackupNeed(true).build();
 
     private final UnaryCalls calls;
     private final BlockingCalls blocking;
@@ -67,6 +71,18 @@ public final class GrpcClusterAdmin implements ClusterAdmin {
     @Override
     public NodeStatus status(String endpoint) {
         return blocking.awaitRead(statusOf(endpoint));
+    }
+
+    @Override
+    public Optional<BackupNeed> backupNeed() {
+        return ClusterMapper.backupNeed(blocking.awaitRead(calls.read(ClusterGrpc.getStatusMethod(), WITH_BACKUP_NEED)));
+    }
+
+    @Override
+    public Optional<BackupNeed> backupNeed(String endpoint) {
+        Objects.requireNonNull(endpoint, "endpoint");
+        return ClusterMapper.backupNeed(
+                blocking.awaitRead(calls.readNode(endpoint, ClusterGrpc.getStatusMethod(), WITH_BACKUP_NEED)));
     }
 
     @Override

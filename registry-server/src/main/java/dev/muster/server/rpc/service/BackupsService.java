@@ -9,6 +9,7 @@ import dev.muster.memory.MemoryBudget;
 import dev.muster.server.backup.ChunkedOutput;
 import dev.muster.server.backup.EntryTail;
 import dev.muster.server.backup.FollowStream;
+import dev.muster.server.backup.SentBackups;
 import dev.muster.server.replica.LocatedState;
 import dev.muster.server.replica.PartitionStreamCloser;
 import dev.muster.server.replica.Replica;
@@ -48,6 +49,7 @@ public final class BackupsService extends BackupsGrpc.BackupsImplBase implements
     private final EntryTail tail;
     private final PartitionStreamCloser streamCloser;
     private final LongConsumer onBackup;
+    private final SentBackups sent = new SentBackups();
     private final ExecutorService writers = new ThreadPoolExecutor(
             0,
             MAX_BACKUPS,
@@ -70,6 +72,10 @@ public final class BackupsService extends BackupsGrpc.BackupsImplBase implements
         this.tail = tail;
         this.streamCloser = streamCloser;
         this.onBackup = onBackup;
+    }
+
+    public SentBackups sent() {
+        return sent;
     }
 
     @Override
@@ -153,6 +159,7 @@ public final class BackupsService extends BackupsGrpc.BackupsImplBase implements
             SnapshotCodec.write(
                     located.state(), new SnapshotCodec.Position(node.groupId(), located.term(), located.index()), out);
         }
+        sent.add(located.state());
         onBackup.accept(located.state().clockMillis());
     }
 

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc.service;
 
+import dev.muster.core.CriticalChanges;
 import dev.muster.core.Limits;
 import dev.muster.core.RegistryState;
+import dev.muster.server.backup.SentBackups;
 import dev.muster.server.health.Findings;
 import dev.muster.server.health.NodeHealth;
 import dev.muster.server.memory.Memory;
@@ -53,6 +55,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     private final Replica replica;
     private final NodeHealth health;
     private final Supplier<Instant> certificateExpiry;
+    private final SentBackups sent;
     private final QuotaCalls quota;
     private final Unary unary;
     private final LongSupplier nanos;
@@ -60,9 +63,10 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     /** {@code certificateExpiry} is the end of the certificate of this node; the epoch without one. */
     public ClusterService(
-            LocalNode node, Backend backend, Supplier<Instant> certificateExpiry, Unary unary, LongSupplier nanos) {
+            LocalNode node, Backend backend, Supplier<Instant> certificateExpiry, SentBackups sent, Unary unary, LongSupplier nanos) {
         this.info = node.info();
         this.certificateExpiry = certificateExpiry;
+        this.sent = sent;
         this.backend = backend;
         this.replica = backend.replica();
         this.health = node.health();
@@ -74,7 +78,13 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> observer) {
-        unary.read(observer, () -> CompletableFuture.completedFuture(status()));
+        unary.read(observer, () -> CompletableFuture.completedFuture(request.getWithBackupNeed() ? statusWithBackupNeed() : status()));
+    }
+
+    private StatusResponse statusWithBackupNeed() {
+        return status().toBuilder()
+                .setBackupNeed(sent.addTo(CriticalChanges.need(replica.state())))
+                .build();
     }
 
     @Override

@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.backup;
+
+import dev.muster.client.BackupNeed;
+import dev.muster.client.MusterClient;
+import dev.muster.client.MusterException;
+import dev.muster.client.NodeAnswer;
+import dev.muster.client.NodeStatus;
+import dev.muster.client.ServiceInstance;
+import dev.muster.config.system.BackupNames;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/**
+ * Warns of backups that lack a change of keyspaces or of the feature level. Each folder with regular backups is judged by its own
+ * report, because a restore takes the newest file of any one of them. Without such a folder, a followed backup is enough, or one that
+ * a node has sent. Stateless.
+ */
+public final class MissingChanges {
+    private static final String CHANGE = "the last change of keyspaces or of the feature level";
+    private static final String RISK = ", so a restore can lose that change and issue numbers twice; ";
+    private static final String UNKNOWN = "it is unknown whether the backups contain " + CHANGE;
+
+    private MissingChanges() {}
+
+    /** Returns the warnings, each with its remedy after a semicolon. {@code nodes} are the answers to the request for the status. */
+    public static List<String> read(MusterClient client, List<NodeAnswer<NodeStatus>> nodes) {
+        List<BackupNeed> needs = new ArrayList<>();
+        Optional<MusterException> failure = Optional.empty();
+        for (NodeAnswer<NodeStatus> node : nodes) {
+            try {
+                if (node.answer().isPresent()) {
+                    client.cluster().backupNeed(node.endpoint()).ifPresent(needs::add);
+                }
+            } catch (MusterException e) {
+                failure = Optional.of(e);
+            }
+        }
+        try {
+            if (needs.isEmpty() && failure.isPresent()) {
+                throw failure.get();
+            }
+            RegisteredBackups.Listed listed = RegisteredBackups.list(client);
+            needs.removeIf(need -> need.position().epochId() != listed.epochId());
+            return of(needs, listed.instances());
+        } catch (MusterException e) {
+            return List.of(UNKNOWN + "; run this again after correcting the cause: " + e.detail());
+        }
+    }
+
+    /** {@code needs} are the answers of the nodes of one epoch, and {@code instances} those of {@code muster/backup}. */
+    static List<String> of(List<BackupNeed> needs, List<ServiceInstance> instances) {
+        Map<String, ServiceInstance> regular = new TreeMap<>();
+        for (ServiceInstance instance : instances) {
+            if (instance.metadata().containsKey(BackupNames.INTERVAL)) {
+                regular.merge(place(instance), instance, (one, other) -> revision(other) > revision(one) ? other : one);
+            }
+        }
+        Optional<BackupNeed> newest =
+                needs.stream().max(Comparator.comparingLong(need -> need.position().revision()));
+        if (newest.isEmpty()) {
+            return regular.isEmpty()
+                    ? List.of()
+                    : List.of(UNKNOWN + ", because the nodes are older than 0.7.0; until they are upgraded, run"
+                            + " 'muster backup save FILE' after such a change");
+        }
+        BackupNeed need = newest.get();
+        if (!regular.isEmpty()) {
+            return regular.values().stream()
+                    .flatMap(folder -> warning(need, folder).stream())
+                    .toList();
+        }
+        boolean isFollowed = instances.stream()
+                .anyMatch(follower ->
+                        !RegisteredBackups.isLast(follower) && need.isMetBy(revision(follower), OptionalLong.empty()));
+        boolean isSent = needs.stream()
+                .anyMatch(node -> need.isMetBy(node.sentRevision(), OptionalLong.of(node.sentFingerprint())));
+        return !need.changed() || isFollowed || isSent
+                ? List.of()
+                : List.of("no backup is known to contain " + CHANGE + RISK
+                        + "run 'muster backup save FILE', or let 'muster backup schedule' take care of it");
+    }
+
+    private static Optional<String> warning(BackupNeed need, ServiceInstance folder) {
+        OptionalLong fingerprint = fingerprint(folder);
+        if (need.isMetBy(revision(folder), fingerprint) || (fingerprint.isEmpty() && !need.changed())) {
+            return Optional.empty();
+        }
+        boolean isOldProgram = fingerprint.isEmpty() && revision(folder) > 0;
+        return Optional.of(
+                isOldProgram
+                        ? "the newest backup in " + place(folder) + (need.exact() ? " lacks " : " may lack ") + CHANGE + RISK
+                                + "upgrade its 'muster backup run' to 0.7.0 or newer, and until then run 'muster backup save FILE'"
+                        : "no backup in " + place(folder) + " contains " + CHANGE + " yet" + RISK
+                                + "'muster backup run' saves one within a minute, otherwise read its log");
+    }
+
+    private static String place(ServiceInstance instance) {
+        Map<String, String> metadata = instance.metadata();
+        return metadata.getOrDefault(BackupNames.HOST, "") + ":" + metadata.getOrDefault(BackupNames.FOLDER, "");
+    }
+
+    private static long revision(ServiceInstance instance) {
+        return RegisteredBackups.number(instance, BackupNames.REVISION);
+    }
+
+    /** Anybody who may register this service can write anything into its metadata. */
+    private static OptionalLong fingerprint(ServiceInstance instance) {
+        String text = instance.metadata().getOrDefault(BackupNames.FINGERPRINT, "");
+        return text.matches("[0-9a-f]{1,16}") ? OptionalLong.of(Long.parseUnsignedLong(text, 16)) : OptionalLong.empty();
+    }
+}

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.core;
+
+import dev.muster.core.event.EventRecord;
+import dev.muster.core.event.EventRing;
+import dev.muster.core.hash.Fingerprint;
+import dev.muster.v1.BackupNeed;
+import dev.muster.v1.EventType;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Defines the changes that older backups cannot restore safely or completely: a keyspace is created, advanced, updated, retired
+ * or resumed, the feature level rises, or the cluster is restored. Issuing numbers is no such change. Only reads the state.
+ * Stateless.
+ *
+ * <p>The events show each such change, but a busy cluster forgets them within minutes. The fingerprint is never forgotten, and
+ * differs after each change whose loss repeats numbers. The fingerprint misses an advance that lifts no ceiling: a restore then
+ * continues above the advance, uses another epoch field, or closes the keyspace.
+ */
+public final class CriticalChanges {
+    private CriticalChanges() {}
+
+    /** Returns what a backup needs to contain all critical changes of this state. Reads all retained events. */
+    public static BackupNeed need(RegistryState state) {
+        EventRing events = state.events();
+        EventRecord first = null;
+        EventRecord lastChange = null;
+        for (EventRecord event : events.from(events.firstSequence())) {
+            first = first == null ? event : first;
+            lastChange = isCritical(event) ? event : lastChange;
+        }
+        boolean isExact = lastChange != null || events.firstSequence() == 1;
+        return BackupNeed.newBuilder()
+                .setRevision(isExact ? revision(lastChange, 0) : revision(first, state.revision()))
+                .setExact(isExact)
+                .setFingerprint(fingerprint(state))
+                .setChanged(lastChange != null || !state.keyspaces().isEmpty())
+                .setNewKeyspacesClosed(state.keyspaces().closesNewOnes())
+                .build();
+    }
+
+    /** Programs of different releases compare the result, so its computation must not change. */
+    public static long fingerprint(RegistryState state) {
+        return Fingerprint.mix(state.featureLevel(), state.keyspaces().definitions(state.epochId()));
+    }
+
+    private static long revision(@Nullable EventRecord event, long without) {
+        return event == null ? without : event.toEvent().getRevision();
+    }
+
+    private static boolean isCritical(EventRecord event) {
+        return event.hasType(EventType.EVENT_TYPE_KEYSPACE_CREATED)
+                || event.hasType(EventType.EVENT_TYPE_KEYSPACE_CHANGED)
+                || event.hasType(EventType.EVENT_TYPE_KEYSPACE_RESUMED)
+                || event.hasType(EventType.EVENT_TYPE_FEATURE_LEVEL_RAISED)
+                || event.hasType(EventType.EVENT_TYPE_RESTORED);
+    }
+}
