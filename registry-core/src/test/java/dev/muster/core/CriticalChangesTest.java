@@ -14,7 +14,11 @@ final class CriticalChangesTest {
 
     private RegistryState state = Registry.apply(
                     RegistryState.empty(),
-                    Commands.genesis(Limits.defaultSettings().toBuilder().setMaxEvents(EVENTS).build(), 5))
+                    Commands.genesis(
+                            Limits.defaultSettings().toBuilder()
+                                    .setMaxEvents(EVENTS)
+                                    .build(),
+                            5))
             .state();
 
     @Test

@@ -36,7 +36,8 @@ final class BackupAfterAdvanceTest {
     @Tag("system")
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void theNewestRegularBackupRepeatsNoNumber() throws Exception {
-        try (TestCluster cluster = TestCluster.named("backup-after-advance").embedded(true).start()) {
+        try (TestCluster cluster =
+                TestCluster.named("backup-after-advance").embedded(true).start()) {
             Path folder = Files.createDirectory(cluster.folder().resolve("backups"));
             Map<String, String> environment =
                     Map.of("MUSTER_ENDPOINTS", String.join(",", cluster.endpoints()), "MUSTER_CONFIG", "none.yaml");
@@ -75,13 +76,16 @@ final class BackupAfterAdvanceTest {
         operator.put("MUSTER_TOKEN", access.createToken("alice", "t", Optional.empty()));
         assertThat(InProcessCli.run(operator, "access", "restrict").exitCode()).isZero();
 
-        await().untilAsserted(() -> assertThat(InProcessCli.run(keeper, "keys", "ls").err()).contains("PERMISSION_DENIED"));
+        await().untilAsserted(() ->
+                assertThat(InProcessCli.run(keeper, "keys", "ls").err()).contains("PERMISSION_DENIED"));
         assertThat(InProcessCli.run(keeper, "status").err()).contains("warning: after the restore", "allow-new");
         assertThat(InProcessCli.run(keeper, "doctor").out()).contains("note: after the restore", "allow-new");
 
         InProcessCli.run(operator, "keys", "allow-new", "--yes");
         await().until(() -> !InProcessCli.run(keeper, "status").err().contains("allow-new"));
-        assertThat(InProcessCli.run(operator, "access", "grant", "anonymous", "operator").exitCode()).isZero();
+        assertThat(InProcessCli.run(operator, "access", "grant", "anonymous", "operator")
+                        .exitCode())
+                .isZero();
     }
 
     /** Chooses like {@code ls muster-*.backup | tail -n 1} in the manual. */

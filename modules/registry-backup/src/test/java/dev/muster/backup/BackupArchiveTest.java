@@ -40,7 +40,9 @@ final class BackupArchiveTest {
 
         assertThat(added)
                 .isEqualTo(new Entry(
-                        folder.resolve("muster-2026-12-22T144207Z.backup"), Instant.parse("2026-12-22T14:42:07Z"), Kind.SCHEDULED));
+                        folder.resolve("muster-2026-12-22T144207Z.backup"),
+                        Instant.parse("2026-12-22T14:42:07Z"),
+                        Kind.SCHEDULED));
         assertThat(archive.entries()).containsExactly(added);
     }
 
@@ -70,7 +72,8 @@ final class BackupArchiveTest {
         Whole own = archive.add(Kind.SCHEDULED, EPOCH, NOW, file -> {
             Files.write(file, encoded);
             archive.deleteLeftovers(OTHER_EPOCH);
-            archive.tryRestore(archive.add(Kind.SCHEDULED, OTHER_EPOCH, NOW, other -> BackupFile.verify(Files.write(other, foreign))));
+            archive.tryRestore(archive.add(
+                    Kind.SCHEDULED, OTHER_EPOCH, NOW, other -> BackupFile.verify(Files.write(other, foreign))));
             return BackupFile.verify(file);
         });
 
@@ -95,7 +98,9 @@ final class BackupArchiveTest {
         archive.keep(2, newest, archive.read());
 
         assertThat(archive.entries()).containsExactly(unknown, older, second, between, newest.entry());
-        assertThat(archive.newestWhole(Kind.SCHEDULED, OTHER_EPOCH, NOW)).map(Whole::entry).contains(between);
+        assertThat(archive.newestWhole(Kind.SCHEDULED, OTHER_EPOCH, NOW))
+                .map(Whole::entry)
+                .contains(between);
     }
 
     @Test
@@ -139,7 +144,9 @@ final class BackupArchiveTest {
         Files.write(damaged.file(), new byte[] {1, 2, 3});
         save("2031-01-01T00:00:00Z");
 
-        assertThat(archive.newestWhole(Kind.SCHEDULED, EPOCH, NOW)).map(Whole::entry).contains(whole);
+        assertThat(archive.newestWhole(Kind.SCHEDULED, EPOCH, NOW))
+                .map(Whole::entry)
+                .contains(whole);
         assertThat(archive.read().problems())
                 .singleElement()
                 .satisfies(problem ->

@@ -61,8 +61,8 @@ public final class MissingChanges {
                 regular.merge(place(instance), instance, (one, other) -> revision(other) > revision(one) ? other : one);
             }
         }
-        Optional<BackupNeed> newest =
-                needs.stream().max(Comparator.comparingLong(need -> need.position().revision()));
+        Optional<BackupNeed> newest = needs.stream()
+                .max(Comparator.comparingLong(need -> need.position().revision()));
         if (newest.isEmpty()) {
             return regular.isEmpty()
                     ? List.of()
@@ -94,7 +94,8 @@ public final class MissingChanges {
         boolean isOldProgram = fingerprint.isEmpty() && revision(folder) > 0;
         return Optional.of(
                 isOldProgram
-                        ? "the newest backup in " + place(folder) + (need.exact() ? " lacks " : " may lack ") + CHANGE + RISK
+                        ? "the newest backup in " + place(folder) + (need.exact() ? " lacks " : " may lack ") + CHANGE
+                                + RISK
                                 + "upgrade its 'muster backup run' to 0.7.0 or newer, and until then run 'muster backup save FILE'"
                         : "no backup in " + place(folder) + " contains " + CHANGE + " yet" + RISK
                                 + "'muster backup run' saves one within a minute, otherwise read its log");
@@ -112,6 +113,8 @@ public final class MissingChanges {
     /** Anybody who may register this service can write anything into its metadata. */
     private static OptionalLong fingerprint(ServiceInstance instance) {
         String text = instance.metadata().getOrDefault(BackupNames.FINGERPRINT, "");
-        return text.matches("[0-9a-f]{1,16}") ? OptionalLong.of(Long.parseUnsignedLong(text, 16)) : OptionalLong.empty();
+        return text.matches("[0-9a-f]{1,16}")
+                ? OptionalLong.of(Long.parseUnsignedLong(text, 16))
+                : OptionalLong.empty();
     }
 }

@@ -72,7 +72,9 @@ public final class RegisteredBackups {
         String epoch = Long.toHexString(found.position().epochId());
         return new Listed(
                 found.position().epochId(),
-                found.instances().stream().map(instance -> within(epoch, instance)).toList());
+                found.instances().stream()
+                        .map(instance -> within(epoch, instance))
+                        .toList());
     }
 
     /** A restored cluster has the instances of the former one, whose backups are not its own. */

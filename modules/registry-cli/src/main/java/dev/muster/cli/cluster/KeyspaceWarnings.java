@@ -32,7 +32,8 @@ public final class KeyspaceWarnings {
                     .flatMap(keyspace -> keyspace.warning().stream())
                     .toList());
             return visible.newOnesClosed()
-                    ? Stream.concat(Stream.of(KeyspaceView.NEW_ONES_CLOSED), named.stream()).toList()
+                    ? Stream.concat(Stream.of(KeyspaceView.NEW_ONES_CLOSED), named.stream())
+                            .toList()
                     : named;
         } catch (MusterException e) {
             return isDenied(e) ? List.of() : List.of("the keyspaces could not be read: " + e.detail());
@@ -49,7 +50,10 @@ public final class KeyspaceWarnings {
             }
             return new KeyspaceOverview(
                     List.of(),
-                    client.cluster().backupNeed().filter(BackupNeed::newKeyspacesClosed).isPresent());
+                    client.cluster()
+                            .backupNeed()
+                            .filter(BackupNeed::newKeyspacesClosed)
+                            .isPresent());
         }
     }
 

@@ -60,8 +60,10 @@ public final class StatusCommand implements Callable<Integer> {
                 cluster.nodes(),
                 () -> KeyspaceView.addWarnings(
                         MaintenanceView.addTo(
-                                StatusView.addBackupWarnings(StatusView.document(
-                                        cluster.nodes(), problems, backups, sites, cluster.failuresTolerated()), missing),
+                                StatusView.addBackupWarnings(
+                                        StatusView.document(
+                                                cluster.nodes(), problems, backups, sites, cluster.failuresTolerated()),
+                                        missing),
                                 maintenance),
                         keyspaces));
         ClusterAvailability.requireReachable(context.settings(), nodes);

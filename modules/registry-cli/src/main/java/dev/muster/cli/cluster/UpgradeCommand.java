@@ -82,7 +82,8 @@ public final class UpgradeCommand {
                             List.of(Integer.toString(level)),
                             () -> new JsonFields().number("featureLevel", level).toObject());
             context.output()
-                    .printMessage("the restore of an older backup returns to its feature level: " + BackupView.NEW_BACKUP);
+                    .printMessage(
+                            "the restore of an older backup returns to its feature level: " + BackupView.NEW_BACKUP);
         });
     }
 }

@@ -9,8 +9,9 @@ import java.util.List;
 /** Formats backups as table rows, text and JSON. Stateless. */
 public final class BackupView {
     /** Ends the reminder after a change that older backups lack. */
-    public static final String NEW_BACKUP = "'muster backup run' saves a new backup within a minute, and 'muster status' warns"
-            + " until then; without it, or with release 0.6.0, run 'muster backup save FILE' now";
+    public static final String NEW_BACKUP =
+            "'muster backup run' saves a new backup within a minute, and 'muster status' warns"
+                    + " until then; without it, or with release 0.6.0, run 'muster backup save FILE' now";
 
     public static final Columns<BackupSummary> COLUMNS = Columns.<BackupSummary>none()
             .text("CLUSTER", BackupSummary::clusterId)

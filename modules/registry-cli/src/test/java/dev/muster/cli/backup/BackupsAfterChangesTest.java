@@ -90,7 +90,8 @@ final class BackupsAfterChangesTest {
         stopAll();
 
         operator.run("keys", "advance", "invoice", "--to", "5000000000");
-        assertThat(operator.run("status").messages()).contains(folder + " contains " + WARNING, second + " contains " + WARNING);
+        assertThat(operator.run("status").messages())
+                .contains(folder + " contains " + WARNING, second + " contains " + WARNING);
         start(token, folder, "--keep", "1");
         start(token, second, "--keep", "1");
 
@@ -105,7 +106,11 @@ final class BackupsAfterChangesTest {
     @Tag("system")
     void aFloodIsBoundedAlsoWhileTheProgramFailsWhichThenGetsBothBackups() throws IOException {
         for (int day = 1; day <= 5; day++) {
-            operator.run("backup", "save", folder.resolve("muster-2020-01-0" + day + "T000000Z.after-change.backup").toString());
+            operator.run(
+                    "backup",
+                    "save",
+                    folder.resolve("muster-2020-01-0" + day + "T000000Z.after-change.backup")
+                            .toString());
         }
         Path copied = root.resolve("copied");
         Path program = Files.writeString(
@@ -121,8 +126,11 @@ final class BackupsAfterChangesTest {
         Files.createFile(copied);
 
         await().atMost(MINUTE).until(() -> Files.readAllLines(copied).size() >= 2);
-        assertThat(Files.readAllLines(copied).get(0)).isEqualTo(entries(Kind.SCHEDULED).get(0).file().toString());
-        assertThat(Files.readAllLines(copied).get(1)).endsWith(".after-change.backup").doesNotContain("muster-2020");
+        assertThat(Files.readAllLines(copied).get(0))
+                .isEqualTo(entries(Kind.SCHEDULED).get(0).file().toString());
+        assertThat(Files.readAllLines(copied).get(1))
+                .endsWith(".after-change.backup")
+                .doesNotContain("muster-2020");
         assertThat(entries(Kind.AFTER_CHANGE)).hasSize(3);
     }
 
@@ -141,10 +149,13 @@ final class BackupsAfterChangesTest {
     }
 
     private void awaitStatus(String... texts) {
-        await().atMost(MINUTE).untilAsserted(() -> assertThat(operator.run("status").messages()).contains(texts));
+        await().atMost(MINUTE)
+                .untilAsserted(
+                        () -> assertThat(operator.run("status").messages()).contains(texts));
     }
 
     private List<Entry> entries(Kind kind) throws IOException {
-        return new BackupArchive(folder).entries().stream().filter(entry -> entry.kind() == kind).toList();
+        return new BackupArchive(folder)
+                .entries().stream().filter(entry -> entry.kind() == kind).toList();
     }
 }

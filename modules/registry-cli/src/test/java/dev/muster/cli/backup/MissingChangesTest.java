@@ -23,32 +23,51 @@ final class MissingChangesTest {
                 regular("b", "beta", 49, "f"),
                 regular("b-last", "beta", 49, "f"));
 
-        assertThat(MissingChanges.of(CHANGED, folders)).singleElement().asString().startsWith("no backup in beta:/backups");
+        assertThat(MissingChanges.of(CHANGED, folders))
+                .singleElement()
+                .asString()
+                .startsWith("no backup in beta:/backups");
     }
 
     @Test
     void withoutEventsTheFingerprintDecides() {
-        assertThat(MissingChanges.of(BUSY, List.of(regular("a", "alpha", 10, "f")))).isEmpty();
-        assertThat(MissingChanges.of(BUSY, List.of(regular("a", "alpha", 10, "e")))).hasSize(1);
+        assertThat(MissingChanges.of(BUSY, List.of(regular("a", "alpha", 10, "f"))))
+                .isEmpty();
+        assertThat(MissingChanges.of(BUSY, List.of(regular("a", "alpha", 10, "e"))))
+                .hasSize(1);
     }
 
     @Test
     void anOldProgramIsJudgedByItsRevision() {
         List<ServiceInstance> behind = List.of(regular("a", "alpha", 10, ""));
 
-        assertThat(MissingChanges.of(CHANGED, List.of(regular("a", "alpha", 50, "")))).isEmpty();
-        assertThat(MissingChanges.of(CHANGED, behind)).singleElement().asString().contains(" lacks ", "upgrade");
+        assertThat(MissingChanges.of(CHANGED, List.of(regular("a", "alpha", 50, ""))))
+                .isEmpty();
+        assertThat(MissingChanges.of(CHANGED, behind))
+                .singleElement()
+                .asString()
+                .contains(" lacks ", "upgrade");
         assertThat(MissingChanges.of(BUSY, behind)).singleElement().asString().contains(" may lack ");
-        assertThat(MissingChanges.of(List.of(need(false, false, 0)), behind)).as("no keyspaces").isEmpty();
+        assertThat(MissingChanges.of(List.of(need(false, false, 0)), behind))
+                .as("no keyspaces")
+                .isEmpty();
     }
 
     @Test
     void withoutRegularBackupsAFollowerOrABackupOfAnyNodeIsEnough() {
-        assertThat(MissingChanges.of(CHANGED, List.of())).singleElement().asString().startsWith("no backup is known");
-        assertThat(MissingChanges.of(CHANGED, List.of(folder("f", "delta", 49)))).hasSize(1);
-        assertThat(MissingChanges.of(CHANGED, List.of(folder("f", "delta", 50)))).isEmpty();
-        assertThat(MissingChanges.of(List.of(need(true, true, 0), need(true, true, 50)), List.of())).isEmpty();
-        assertThat(MissingChanges.of(List.of(need(false, false, 0)), List.of())).as("no keyspaces").isEmpty();
+        assertThat(MissingChanges.of(CHANGED, List.of()))
+                .singleElement()
+                .asString()
+                .startsWith("no backup is known");
+        assertThat(MissingChanges.of(CHANGED, List.of(folder("f", "delta", 49))))
+                .hasSize(1);
+        assertThat(MissingChanges.of(CHANGED, List.of(folder("f", "delta", 50))))
+                .isEmpty();
+        assertThat(MissingChanges.of(List.of(need(true, true, 0), need(true, true, 50)), List.of()))
+                .isEmpty();
+        assertThat(MissingChanges.of(List.of(need(false, false, 0)), List.of()))
+                .as("no keyspaces")
+                .isEmpty();
     }
 
     @Test

@@ -54,7 +54,9 @@ final class BackupInstance {
     /** Returns a copy with the time of the scheduled backup, from which readers derive the next one, and the content of the newest. */
     static ServiceInstance withLastGood(ServiceInstance instance, GoodBackups backups) {
         BackupSummary newest = backups.newest().summary();
-        return instance.metadata(BackupNames.LAST_GOOD, backups.scheduled().entry().time().toString())
+        return instance.metadata(
+                        BackupNames.LAST_GOOD,
+                        backups.scheduled().entry().time().toString())
                 .metadata(BackupNames.EPOCH, Long.toHexString(newest.epochId()))
                 .metadata(BackupNames.REVISION, Long.toUnsignedString(newest.revision()))
                 .metadata(BackupNames.FINGERPRINT, Long.toHexString(newest.fingerprint()));

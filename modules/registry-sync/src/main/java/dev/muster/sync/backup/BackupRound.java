@@ -119,7 +119,8 @@ final class BackupRound {
      * would soon replace all others.
      */
     private void keep(int count, Whole backup, long epochId, Contents contents) throws IOException {
-        if (backup.entry().equals(saved.get(backup.entry().kind())) && backup.summary().epochId() == epochId) {
+        if (backup.entry().equals(saved.get(backup.entry().kind()))
+                && backup.summary().epochId() == epochId) {
             archive.keep(count, backup, contents);
         }
     }

@@ -172,8 +172,9 @@ public final class RegularBackups {
             return;
         }
         if (need.isEmpty() && !hasWarnedOfOldNode) {
-            context.log("warning: the node does not report changes of keyspaces (expected: release 0.7.0 or newer); until the"
-                    + " nodes are upgraded, run 'muster backup save' after such a change");
+            context.log(
+                    "warning: the node does not report changes of keyspaces (expected: release 0.7.0 or newer); until the"
+                            + " nodes are upgraded, run 'muster backup save' after such a change");
         }
         hasWarnedOfOldNode = need.isEmpty();
     }

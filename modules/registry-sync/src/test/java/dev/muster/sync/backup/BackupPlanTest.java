@@ -50,7 +50,9 @@ final class BackupPlanTest {
         assertThat(BackupPlan.mayFollow(scheduled, time.plusSeconds(1))).isTrue();
         assertThat(BackupPlan.mayFollow(afterChange, time.plusSeconds(29))).isFalse();
         assertThat(BackupPlan.mayFollow(afterChange, time.plusSeconds(30))).isTrue();
-        assertThat(BackupPlan.mayFollow(afterChange, time.minusSeconds(3600))).as("a clock that was set back").isTrue();
+        assertThat(BackupPlan.mayFollow(afterChange, time.minusSeconds(3600)))
+                .as("a clock that was set back")
+                .isTrue();
     }
 
     @Test

@@ -75,7 +75,8 @@ public final class GrpcClusterAdmin implements ClusterAdmin {
 
     @Override
     public Optional<BackupNeed> backupNeed() {
-        return ClusterMapper.backupNeed(blocking.awaitRead(calls.read(ClusterGrpc.getStatusMethod(), WITH_BACKUP_NEED)));
+        return ClusterMapper.backupNeed(
+                blocking.awaitRead(calls.read(ClusterGrpc.getStatusMethod(), WITH_BACKUP_NEED)));
     }
 
     @Override

@@ -63,7 +63,12 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     /** {@code certificateExpiry} is the end of the certificate of this node; the epoch without one. */
     public ClusterService(
-            LocalNode node, Backend backend, Supplier<Instant> certificateExpiry, SentBackups sent, Unary unary, LongSupplier nanos) {
+            LocalNode node,
+            Backend backend,
+            Supplier<Instant> certificateExpiry,
+            SentBackups sent,
+            Unary unary,
+            LongSupplier nanos) {
         this.info = node.info();
         this.certificateExpiry = certificateExpiry;
         this.sent = sent;
@@ -78,7 +83,10 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> observer) {
-        unary.read(observer, () -> CompletableFuture.completedFuture(request.getWithBackupNeed() ? statusWithBackupNeed() : status()));
+        unary.read(
+                observer,
+                () -> CompletableFuture.completedFuture(
+                        request.getWithBackupNeed() ? statusWithBackupNeed() : status()));
     }
 
     private StatusResponse statusWithBackupNeed() {
