@@ -186,6 +186,7 @@ final class HostsStandbyIT {
         });
         long used = numbers("narrow").stream().max(Long::compare).orElseThrow();
         shell("muster keys resume narrow --from " + (used + 1_000) + " --yes --timeout 30s");
+        shell("muster keys allow-new --yes --timeout 30s");
         clients.awaitWork();
     }
 
