@@ -6,14 +6,13 @@ import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.catalog.Suspects;
 import dev.muster.core.catalog.SystemMetadata;
-import dev.muster.core.lease.Lease;
 import dev.muster.core.maintenance.Coverage;
+import dev.muster.core.maintenance.Reliability;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.core.session.Session;
 import dev.muster.internal.v1.ClearSuspicion;
 import dev.muster.internal.v1.SuspectSession;
-import dev.muster.v1.Instance;
 import dev.muster.v1.Suspicion;
 import java.util.Comparator;
 import java.util.List;
@@ -102,7 +101,8 @@ final class SuspicionChanges {
         int examined = 0;
         for (InstanceRecord other : service == null ? List.<InstanceRecord>of() : service.unordered()) {
             if (other.serving() && !other.id().equals(suspect.id())) {
-                if (isReliable(draft, other)) {
+                // A copy is offered to no other site.
+                if (Reliability.isReliable(other, draft.leases) && !SystemMetadata.isCopy(other.toInstance())) {
                     return true;
                 }
                 if (++examined == MAX_EXAMINED) {
@@ -111,14 +111,6 @@ final class SuspicionChanges {
             }
         }
         return false;
-    }
-
-    /** A held instance is probably dead, one without weight gets no calls, and a copy is offered to no other site. */
-    private static boolean isReliable(Draft draft, InstanceRecord record) {
-        Lease lease = draft.leases.get(record.lease());
-        boolean isAlive = lease == null ? record.lease() == 0 : !lease.held();
-        Instance instance = record.toInstance();
-        return isAlive && instance.getWeight() > 0 && !SystemMetadata.isCopy(instance);
     }
 
     private static int serving(Draft draft, ServiceName name) {

@@ -3,7 +3,6 @@ package dev.muster.core.maintenance;
 
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
-import dev.muster.core.lease.Lease;
 import dev.muster.core.lease.Leases;
 
 /**
@@ -28,7 +27,10 @@ public record Headroom(Leases leases, Maintenances running, Extent extent, int k
     public int remaining(ServiceEntry service) {
         int remaining = 0;
         for (InstanceRecord instance : service.unordered()) {
-            if (isAlive(instance) && !extent.covers(instance) && getsCalls(instance) && ++remaining == keep) {
+            if (!extent.covers(instance)
+                    && isInService(instance)
+                    && Reliability.isReliable(instance, leases)
+                    && ++remaining == keep) {
                 break;
             }
         }
@@ -37,22 +39,15 @@ public record Headroom(Leases leases, Maintenances running, Extent extent, int k
 
     private boolean losesInstance(ServiceEntry service) {
         for (InstanceRecord instance : service.unordered()) {
-            if (extent.covers(instance) && getsCalls(instance)) {
+            if (extent.covers(instance) && isInService(instance) && Reliability.takesCalls(instance)) {
                 return true;
             }
         }
         return false;
     }
 
-    /** An instance still has its status until the sweep of its maintenance reaches it. A suspected one is down. */
-    private boolean getsCalls(InstanceRecord instance) {
-        return instance.serving()
-                && running.covering(instance) == null
-                && instance.toInstance().getWeight() > 0;
-    }
-
-    private boolean isAlive(InstanceRecord instance) {
-        Lease lease = leases.get(instance.lease());
-        return lease == null ? instance.lease() == 0 : !lease.held();
+    /** An instance still has its status until the sweep of its maintenance reaches it. */
+    private boolean isInService(InstanceRecord instance) {
+        return running.covering(instance) == null;
     }
 }
