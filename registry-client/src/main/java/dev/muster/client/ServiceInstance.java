@@ -154,6 +154,14 @@ public record ServiceInstance(
     }
 
     /**
+     * Returns whether the instance is {@link InstanceStatus#UP}, outside of maintenance, and has a weight above 0. Its lease may still be
+     * held; {@link LookupResult#held} tells that.
+     */
+    public boolean takesCalls() {
+        return status == InstanceStatus.UP && !listing.inMaintenance() && weight > 0;
+    }
+
+    /**
      * Returns the endpoint with this name.
      *
      * @throws NoSuchElementException if there is none; {@link #endpoints} returns all

@@ -61,8 +61,7 @@ final class ListingChecks {
                         .filter(listed -> shows(listed, registration, wanted))
                         .map(listed -> new Confirmation(
                                 listed.listing().modifyRevision(),
-                                wanted.status() == InstanceStatus.UP
-                                        && (listed.status() != InstanceStatus.UP || listed.weight() == 0)))
+                                wanted.status() == InstanceStatus.UP && !listed.takesCalls()))
                         .findFirst())
                 .exceptionally(noAnswer -> Optional.empty())
                 .thenApply(found -> new Answer(wanted, found, System.nanoTime()));

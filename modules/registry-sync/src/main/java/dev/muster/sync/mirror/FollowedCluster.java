@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.sync.mirror;
 
-import dev.muster.client.InstanceStatus;
 import dev.muster.client.MusterException;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceSnapshot;
@@ -164,7 +163,7 @@ final class FollowedCluster {
                         .isPresent())
                 .forEach(each -> doubtful.add(each.id()));
         return instances.stream()
-                .filter(each -> each.status() == InstanceStatus.UP && each.weight() > 0)
+                .filter(ServiceInstance::takesCalls)
                 .filter(each -> !doubtful.contains(each.id()))
                 .toList();
     }

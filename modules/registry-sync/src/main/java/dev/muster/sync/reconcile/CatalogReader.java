@@ -9,6 +9,7 @@ import dev.muster.client.LookupResult;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.ServiceInstance;
+import dev.muster.config.site.Mirrors;
 import dev.muster.core.name.ServiceName;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -69,6 +70,22 @@ public final class CatalogReader {
                         .id(each.id()))
                 .toList();
         return lookUp(queries).toList().equals(read);
+    }
+
+    /** Whether an instance of this site takes calls under a lease that is not held. A lookup says how many are held, but not which. */
+    boolean hasLiveLease(ServiceName name) {
+        LookupQuery query =
+                LookupQuery.of(name.service()).namespace(name.namespace()).consistency(consistency);
+        LookupResult all = client.lookup(query);
+        List<ServiceInstance> leased = all.instances().stream()
+                .filter(each -> each.takesCalls()
+                        && each.listing().lease() != 0
+                        && Mirrors.origin(each.metadata()).isEmpty())
+                .toList();
+        return leased.size() > all.held()
+                || leased.stream()
+                        .map(each -> client.lookup(query.id(each.id())))
+                        .anyMatch(one -> one.instances().size() > one.held());
     }
 
     private Stream<ServiceInstance> lookUp(List<LookupQuery> queries) {

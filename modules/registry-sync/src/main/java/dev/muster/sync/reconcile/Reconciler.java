@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -46,7 +47,12 @@ public final class Reconciler {
 
     /** Returns the changes that turn the listed instances, which have different keys, into the wanted ones. Keeps none that is unchanged. */
     public Plan plan(Stream<ServiceInstance> listed) {
-        Differences differences = new Differences();
+        return plan(listed, service -> true);
+    }
+
+    /** Also warns of services that are left with held leases, which no instance shows; see {@link CatalogReader#hasLiveLease}. */
+    Plan plan(Stream<ServiceInstance> listed, Predicate<ServiceName> hasLiveLease) {
+        Differences differences = new Differences(new RemovalGuard(modes, hasLiveLease));
         listed.forEachOrdered(differences::compare);
         return differences.plan();
     }
@@ -103,7 +109,11 @@ public final class Reconciler {
         private final Map<InstanceKey, Step> changes = new HashMap<>();
         private final Map<InstanceKey, String> conflicts = new HashMap<>();
         private final List<Step> removals = new ArrayList<>();
-        private final RemovalGuard guard = new RemovalGuard(modes);
+        private final RemovalGuard guard;
+
+        Differences(RemovalGuard guard) {
+            this.guard = guard;
+        }
 
         void compare(ServiceInstance before) {
             Optional<Owner> owner = Owner.of(before).filter(any -> isOwn(before));

@@ -53,7 +53,7 @@ public final class Reconciliation {
         Stream<ServiceName> services = reconciler.prunes()
                 ? Stream.concat(reconciler.services(), catalog.services(""))
                 : reconciler.services();
-        return reconciler.plan(catalog.ofServices(services));
+        return reconciler.plan(catalog.ofServices(services), catalog::hasLiveLease);
     }
 
     /**

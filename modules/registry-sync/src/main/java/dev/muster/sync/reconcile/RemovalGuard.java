@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Finds the removals of one comparison that incomplete input would cause, too: of most instances of an owner, of a whole service, and of
@@ -29,16 +30,22 @@ final class RemovalGuard {
     record Findings(List<String> obstacles, List<String> warnings) {}
 
     private final Set<Mode> modes;
+    private final Predicate<ServiceName> hasLiveLease;
     private final Multiset<Owner> own = HashMultiset.create();
     private final Multiset<Owner> removedOfOwner = LinkedHashMultiset.create();
     private final Multiset<ServiceName> removedOfService = LinkedHashMultiset.create();
     private final Set<ServiceName> remaining = new HashSet<>();
     private final Set<ServiceName> losingServers = new HashSet<>();
     private final Set<ServiceName> served = new HashSet<>();
+    private final Set<ServiceName> losingCallees = new HashSet<>();
+    private final Set<ServiceName> calledWithoutLease = new HashSet<>();
+    private final Set<ServiceName> calledWithLease = new HashSet<>();
     private final Findings findings = new Findings(new ArrayList<>(), new ArrayList<>());
 
-    RemovalGuard(Set<Mode> modes) {
+    /** {@code hasLiveLease} is like {@link CatalogReader#hasLiveLease}, and is asked only if a warning depends on it. */
+    RemovalGuard(Set<Mode> modes, Predicate<ServiceName> hasLiveLease) {
         this.modes = modes;
+        this.hasLiveLease = hasLiveLease;
     }
 
     /** Takes a listed instance of one of the owners. */
@@ -57,8 +64,11 @@ final class RemovalGuard {
     void keeps(ServiceInstance after) {
         if (modes.contains(Mode.PRUNE)) {
             remaining.add(serviceOf(after.key()));
-            if (serves(after)) {
+            if (isUp(after)) {
                 served.add(serviceOf(after.key()));
+            }
+            if (after.takesCalls()) {
+                (after.listing().lease() == 0 ? calledWithoutLease : calledWithLease).add(serviceOf(after.key()));
             }
         }
     }
@@ -68,6 +78,9 @@ final class RemovalGuard {
         removedOfService.add(serviceOf(before.key()));
         if (before.status() == InstanceStatus.UP) {
             losingServers.add(serviceOf(before.key()));
+        }
+        if (before.takesCalls()) {
+            losingCallees.add(serviceOf(before.key()));
         }
     }
 
@@ -130,11 +143,24 @@ final class RemovalGuard {
     private void judgePart(ServiceName service, int removed) {
         if (losingServers.contains(service) && !served.contains(service)) {
             doubt(service + ": this removes all instances that are up; no other one is up yet", "if that is intended");
-        } else if (modes.contains(Mode.INPUT_SKIPPED)) {
+            return;
+        }
+        if (losingCallees.contains(service) && !keepsReliable(service)) {
+            // Never an obstacle, because released command lines keep their exit codes.
+            findings.warnings()
+                    .add(service + ": this leaves no reliable instance: each remaining one that is up has the weight 0"
+                            + " or a held lease; 'muster explain' shows which");
+        }
+        if (modes.contains(Mode.INPUT_SKIPPED)) {
             doubt(
                     service + ": this removes " + removed + " of its instances, and an entry was skipped",
                     "if no skipped entry declares them");
         }
+    }
+
+    private boolean keepsReliable(ServiceName service) {
+        return calledWithoutLease.contains(service)
+                || (calledWithLease.contains(service) && hasLiveLease.test(service));
     }
 
     private void doubt(String removal, String condition) {
@@ -145,8 +171,11 @@ final class RemovalGuard {
         }
     }
 
-    /** Whether callers get the instance. A {@link CatalogReader} returns the status that maintenance hides. */
-    static boolean serves(ServiceInstance instance) {
+    /**
+     * What refusals depend on. It is weaker than {@link ServiceInstance#takesCalls}, and has to stay so. A {@link CatalogReader} returns
+     * the status that maintenance hides.
+     */
+    static boolean isUp(ServiceInstance instance) {
         return instance.status() == InstanceStatus.UP && !instance.listing().inMaintenance();
     }
 

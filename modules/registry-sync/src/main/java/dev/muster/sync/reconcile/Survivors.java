@@ -36,7 +36,7 @@ final class Survivors {
             removed.add(step.key());
             mustServe.merge(
                     RemovalGuard.serviceOf(step.key()),
-                    !mayStopServing && RemovalGuard.serves(step.before().orElseThrow()),
+                    !mayStopServing && RemovalGuard.isUp(step.before().orElseThrow()),
                     Boolean::logicalOr);
         }
         Map<ServiceName, Change> conditions = new LinkedHashMap<>();
@@ -46,7 +46,7 @@ final class Survivors {
                 .forEach(other -> {
                     ServiceName service = RemovalGuard.serviceOf(other.key());
                     boolean anyWillDo = !mustServe.getOrDefault(service, false);
-                    if (anyWillDo || RemovalGuard.serves(other)) {
+                    if (anyWillDo || RemovalGuard.isUp(other)) {
                         long revision = anyWillDo ? 0 : other.listing().modifyRevision();
                         conditions.putIfAbsent(
                                 service, new Change.Update(other.key(), InstanceUpdate.none(), 0, revision));

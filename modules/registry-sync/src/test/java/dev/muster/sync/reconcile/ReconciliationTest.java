@@ -4,6 +4,7 @@ package dev.muster.sync.reconcile;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.muster.client.Change;
 import dev.muster.client.InstanceKey;
@@ -16,11 +17,21 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.MusterException.Fate;
 import dev.muster.client.MusterException.Reason;
+import dev.muster.client.Registration;
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.check.CheckProblem;
 import dev.muster.config.check.CheckResult;
 import dev.muster.server.testing.MusterTestServer;
 import dev.muster.sync.file.InstanceFiles;
+import dev.muster.v1.GrantLeaseRequest;
+import dev.muster.v1.Instance;
+import dev.muster.v1.LeasesGrpc;
+import dev.muster.v1.RegisterRequest;
+import dev.muster.v1.RegistryGrpc;
+import dev.muster.v1.Status;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
 import java.io.ByteArrayInputStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -214,6 +225,70 @@ final class ReconciliationTest {
 
         assertThat(file("i", 1, "").run().obstacles()).hasSize(1);
         assertThat(CLIENT.lookup(name).instances()).hasSize(1);
+    }
+
+    @Test
+    void survivorWithoutWeightIsAWarningButNoObstacle() {
+        modes = Set.of(Mode.PRUNE, Mode.KEEP_SERVICES);
+        file("i", 1, "").run();
+        CLIENT.writeDirect(Change.register(ServiceInstance.of(name, "other").endpoint("tcp", "db", 1)));
+        assertThat(file("i", 0, "").compare().warnings()).isEmpty();
+        update("other", InstanceUpdate.none().weight(0));
+
+        Plan plan = file("i", 0, "").run();
+
+        assertThat(plan.warnings()).singleElement().asString().contains("no reliable instance");
+        assertThat(listed()).extracting(ServiceInstance::id).containsExactly("other");
+        file("i", 1, "").run();
+        update("i0", InstanceUpdate.none().weight(0));
+        assertThat(file("i", 0, "").run().warnings())
+                .as("no instance took calls before")
+                .isEmpty();
+    }
+
+    @Test
+    void survivorsWithAHeldLeaseAreAWarningButNoObstacle() {
+        modes = Set.of(Mode.PRUNE, Mode.KEEP_SERVICES);
+        file("i", 1, "").run();
+        registerWithoutKeepAlives(4);
+        await().until(() -> CLIENT.lookup(name).held() == 4);
+
+        ServiceInstance alive = ServiceInstance.of(name, "z").endpoint("tcp", "db", 1);
+        Registration registration = CLIENT.register(alive);
+        assertThat(file("i", 0, "").compare().warnings()).isEmpty();
+        update("h0", InstanceUpdate.none().weight(0));
+        assertThat(file("i", 0, "").compare().warnings())
+                .as("as many held as candidates")
+                .isEmpty();
+        registration.close();
+        Plan plan = file("i", 0, "").run();
+
+        assertThat(plan.warnings()).singleElement().asString().contains("no reliable instance");
+        assertThat(listed()).extracting(ServiceInstance::id).doesNotContain("i0");
+    }
+
+    /** The instances share a lease, so its expiry exceeds the expiry budget. */
+    private void registerWithoutKeepAlives(int count) {
+        ManagedChannel channel = Grpc.newChannelBuilder(SERVER.endpoint(), InsecureChannelCredentials.create())
+                .build();
+        try {
+            long lease = LeasesGrpc.newBlockingStub(channel)
+                    .grant(GrantLeaseRequest.newBuilder().setTtlMillis(3_000).build())
+                    .getLease();
+            for (int i = 0; i < count; i++) {
+                RegisterRequest.Builder request = RegisterRequest.newBuilder().setLease(lease);
+                Instance.Builder instance = request.getInstanceBuilder().setStatus(Status.STATUS_UP);
+                instance.getKeyBuilder().setService(name).setId("h" + i);
+                instance.addEndpointsBuilder()
+                        .setName("tcp")
+                        .setProtocol("tcp")
+                        .setHost("db")
+                        .setPort(1);
+                var unused = RegistryGrpc.newBlockingStub(channel).register(request.build());
+            }
+        } finally {
+            channel.shutdownNow();
+        }
     }
 
     private Reconciliation file(String prefix, int count, String more) {
