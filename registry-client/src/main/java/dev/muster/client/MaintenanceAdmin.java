@@ -3,6 +3,7 @@ package dev.muster.client;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Takes hosts, services and instances out of service. All readers see a covered instance as {@link InstanceStatus#DRAINING}, also if it is
@@ -58,6 +59,14 @@ public interface MaintenanceAdmin {
 
     /** Returns all running maintenance: hosts first, then by namespace, service and id. Its pages may show different revisions. */
     List<Entry> list(Consistency consistency);
+
+    /**
+     * Returns, for each host name with running maintenance, the other names of that maintenance, which end together with it. Read
+     * linearizably.
+     */
+    default Map<String, List<String>> aliases() {
+        throw new UnsupportedOperationException("this implementation of MaintenanceAdmin has no aliases");
+    }
 
     /** Returns what {@link #start} would do now. Changes nothing. */
     Preview preview(MaintenanceScope scope);

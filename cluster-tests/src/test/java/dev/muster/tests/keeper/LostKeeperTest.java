@@ -54,6 +54,7 @@ final class LostKeeperTest {
         ServiceInstance listed = client.lookup(KEEPERS).instances().get(0);
         assertThat(listed.id()).isEqualTo("host-1");
         assertThat(listed.metadata()).containsEntry("data", host.data().toString());
+        assertThat(listed.metadata()).containsEntry("addresses", "127.0.0.1");
         keeper.kill();
 
         await("the keeper is lost").atMost(TIMEOUT).until(() -> events(client).contains(EventType.KEEPER_LOST));

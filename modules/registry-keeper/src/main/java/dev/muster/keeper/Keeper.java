@@ -71,6 +71,7 @@ final class Keeper implements AutoCloseable {
     private final Prober prober = new Prober();
     private final InstantSource clock = new SteadyClock();
     private final HostUnits units;
+    private final KeeperRegistration ownRegistration;
     private final Operations operations;
     private final FileChannel lock;
     private final LogRotation logs;
@@ -100,15 +101,14 @@ final class Keeper implements AutoCloseable {
         KeeperContext context = context(config, guard);
 
         KeeperContext.RegistryAccess access = registryAccess(registrations, client);
+        ownRegistration =
+                new KeeperRegistration(config, desired -> access.setDesired(KeeperRegistration.NAME, desired));
         units = new HostUnits(context, access, config.host());
         Startup startup = new Startup(config.manifests(), config.host(), units, context);
         operations = new Operations(units, startup, this::leaveRegistry);
         CompletableFuture.runAsync(
                         () -> {
-                            access.setDesired(
-                                    KeeperRegistration.NAME,
-                                    Optional.of(new UnitRegistrations.DesiredRegistration(
-                                            1, KeeperRegistration.of(config), "", KeeperRegistration.REMEDY)));
+                            ownRegistration.update(startup.files());
                             startup.resume();
                         },
                         loop)
@@ -163,7 +163,7 @@ final class Keeper implements AutoCloseable {
         if (registrations == null) {
             return CompletableFuture.completedFuture(null);
         }
-        registrations.setDesired(KeeperRegistration.NAME, Optional.empty());
+        ownRegistration.leave();
         return registrations.flush().orTimeout(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
@@ -205,6 +205,7 @@ final class Keeper implements AutoCloseable {
         try {
             units.tick();
             operations.tick(clock.instant());
+            ownRegistration.update(units.all().stream().map(Unit::manifest).toList());
         } catch (RuntimeException e) {
             LOG.error("cannot process the units; please report this", e);
         } catch (Error e) {

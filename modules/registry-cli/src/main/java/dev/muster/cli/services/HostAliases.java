@@ -32,8 +32,9 @@ import java.util.stream.Stream;
  */
 record HostAliases(List<Host> hosts, List<String> unanswered) {
 
+    static final int MAX_ALIASES = 15;
+
     private static final int PARALLEL_LOOKUPS = 32;
-    private static final int MAX_ALIASES = 15;
 
     /** Many hosts resolve their own name to one of these, which would make one host of all. */
     private static final Set<String> OF_EACH_HOST = Set.of("127.0.0.1", "127.0.1.1", "::1");

@@ -15,7 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -68,7 +70,31 @@ public final class MaintenanceCommand {
                                 + e.detail());
             }
             MaintenanceView.ended(context.output(), ended, covered);
+            if (covered.isPresent() && !scopes.get(0).host().isEmpty()) {
+                mentionUnits(client, scopes.stream().map(MaintenanceScope::host).toList());
+            }
         });
+    }
+
+    /** The start has advised maintenance of single units, which the end for their host does not end. */
+    private void mentionUnits(MusterClient client, List<String> names) {
+        try {
+            Set<MaintenanceScope> instances = client.maintenance().list().stream()
+                    .filter(entry -> entry.phase() != MaintenanceAdmin.Phase.ENDING)
+                    .map(entry -> entry.maintenance().scope())
+                    .filter(scope -> !scope.id().isEmpty())
+                    .collect(Collectors.toSet());
+            if (!instances.isEmpty()) {
+                UnitCoverage.find(client, names, KeeperHost.MAX_SERVICES_FOR_A_WARNING).stream()
+                        .flatMap(units -> units.stillCovered(instances).stream())
+                        .forEach(note -> context.output().printMessage("note: " + note));
+            }
+        } catch (MusterException e) {
+            context.output()
+                    .printMessage(
+                            "warning: it is not known whether units of a keeper on this host stay in maintenance: "
+                                    + e.detail());
+        }
     }
 
     /** Returns the scopes that had maintenance. The other names of a host have usually ended with the first. */

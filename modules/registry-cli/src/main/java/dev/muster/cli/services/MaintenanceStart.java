@@ -14,6 +14,7 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.MusterException.Reason;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -25,6 +26,9 @@ final class MaintenanceStart {
 
     /** A mere warning must not delay the start for long. */
     private static final Duration LOOKUP_TIME = Duration.ofSeconds(2);
+
+    private static final String UNKNOWN_UNITS =
+            "it is not known whether units of a keeper on this host stay in service: ";
 
     private final Context context;
     private final MusterClient client;
@@ -62,7 +66,9 @@ final class MaintenanceStart {
 
         @Option(
                 names = "--aliases",
-                description = "Also covers the other names and addresses of the host that instances use.")
+                description =
+                        "Also covers the other names and addresses of the host that instances use, "
+                                + "and the addresses of its keeper's units, except loopback and those of units without a process.")
         private boolean aliases;
 
         @Option(
@@ -95,12 +101,13 @@ final class MaintenanceStart {
     }
 
     void run(MaintenanceRequest given) {
-        MaintenanceRequest request = options.aliases ? withAliases(given) : given;
+        MaintenanceRequest request = options.aliases ? withUnits(withAliases(given)) : given;
         MaintenanceScope scope = request.scope();
         Optional<Preview> preview = preview(request);
         int instances = preview.map(Preview::instances).orElse(0);
         if (!options.aliases && !scope.host().isEmpty() && preview.isPresent()) {
             warnOfAliases(request);
+            warnOfUnits(request);
         }
         if (instances == 0 && options.requireInstances) {
             warnOfNoInstance(scope);
@@ -225,6 +232,32 @@ final class MaintenanceStart {
                         .toList());
     }
 
+    /** A caller that may not read the keepers can still be allowed to start maintenance. */
+    private MaintenanceRequest withUnits(MaintenanceRequest request) {
+        List<String> aliases = new ArrayList<>(request.aliases());
+        try {
+            UnitCoverage.find(client, names(request), Integer.MAX_VALUE).ifPresent(units -> {
+                aliases.addAll(units.additions());
+                units.missed(true).forEach(this::warn);
+            });
+        } catch (MusterException e) {
+            if (e.reason() != Reason.PERMISSION_DENIED) {
+                throw e;
+            }
+            warn(UNKNOWN_UNITS + e.detail());
+        }
+        return request.aliases(aliases);
+    }
+
+    private void warnOfUnits(MaintenanceRequest request) {
+        try {
+            UnitCoverage.find(client, names(request), KeeperHost.MAX_SERVICES_FOR_A_WARNING)
+                    .ifPresent(units -> units.missed(false).forEach(this::warn));
+        } catch (MusterException e) {
+            warn(UNKNOWN_UNITS + e.detail());
+        }
+    }
+
     private void warnOfAliases(MaintenanceRequest request) {
         try {
             HostAliases found = aliases(request, LOOKUP_TIME);
@@ -246,12 +279,11 @@ final class MaintenanceStart {
     }
 
     private HostAliases aliases(MaintenanceRequest request, Duration limit) {
-        return HostAliases.find(
-                context,
-                client,
-                Stream.concat(Stream.of(request.scope().host()), request.aliases().stream())
-                        .toList(),
-                limit);
+        return HostAliases.find(context, client, names(request), limit);
+    }
+
+    private static List<String> names(MaintenanceRequest request) {
+        return scopes(request).stream().map(MaintenanceScope::host).toList();
     }
 
     private static String unanswered(HostAliases found) {

@@ -69,6 +69,11 @@ public final class Startup {
         this.checked = Manifests.read(directory, host, context.defaultUser());
     }
 
+    /** The manifests that the directory had at the start. */
+    public List<Manifest> files() {
+        return parsed.units();
+    }
+
     /** Continues with the units of the previous keeper, and adds the new ones. */
     public void resume() {
         parsed.warnings().forEach(warning -> LOG.warn("{}", warning));

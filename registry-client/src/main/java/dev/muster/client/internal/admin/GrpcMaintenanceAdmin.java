@@ -25,7 +25,9 @@ import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -134,22 +136,38 @@ public final class GrpcMaintenanceAdmin implements MaintenanceAdmin {
 
     @Override
     public List<Entry> list(Consistency consistency) {
-        ListMaintenanceRequest.Builder request = ListMaintenanceRequest.newBuilder()
-                .setPageSize(PAGE_SIZE)
-                .setRead(MessageMapper.read(Objects.requireNonNull(consistency, "consistency")));
-        List<Entry> entries = new ArrayList<>();
-        do {
-            ListMaintenanceResponse page = read(MaintenanceGrpc.getListMethod(), request.build());
-            for (ListedMaintenance listed : page.getEntriesList()) {
-                entries.add(new Entry(
+        return readAll(consistency).stream()
+                .map(listed -> new Entry(
                         maintenance(listed.getMaintenance()),
                         listed.getInstances(),
                         listed.getMayChange(),
-                        phase(listed)));
+                        phase(listed)))
+                .toList();
+    }
+
+    @Override
+    public Map<String, List<String>> aliases() {
+        Map<String, List<String>> aliases = new HashMap<>();
+        for (ListedMaintenance listed : readAll(Consistency.LINEARIZABLE)) {
+            MaintenanceRecord running = listed.getMaintenance();
+            if (!listed.getEnding() && !running.getScope().getHost().isEmpty()) {
+                aliases.put(running.getScope().getHost(), List.copyOf(running.getAliasesList()));
             }
+        }
+        return Map.copyOf(aliases);
+    }
+
+    private List<ListedMaintenance> readAll(Consistency consistency) {
+        ListMaintenanceRequest.Builder request = ListMaintenanceRequest.newBuilder()
+                .setPageSize(PAGE_SIZE)
+                .setRead(MessageMapper.read(Objects.requireNonNull(consistency, "consistency")));
+        List<ListedMaintenance> entries = new ArrayList<>();
+        do {
+            ListMaintenanceResponse page = read(MaintenanceGrpc.getListMethod(), request.build());
+            entries.addAll(page.getEntriesList());
             request.setPageToken(page.getNextPageToken());
         } while (!request.getPageToken().isEmpty());
-        return List.copyOf(entries);
+        return entries;
     }
 
     @Override
