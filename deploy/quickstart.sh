@@ -105,7 +105,8 @@ step "Checking the health of a web server that knows nothing of Muster, and stop
 program check
 
 step "Taking unique numbers"
-muster keys create quickstart >/dev/null
+# The quick start of an earlier release has created the keyspace without a rate.
+{ muster keys create quickstart --rate auto || muster keys update quickstart --rate auto; } >/dev/null
 take_numbers
 
 if [[ -n $kept ]]; then

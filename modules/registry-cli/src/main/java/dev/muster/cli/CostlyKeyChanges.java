@@ -3,11 +3,13 @@ package dev.muster.cli;
 
 import dev.muster.cli.context.CliException;
 import dev.muster.client.Key;
+import dev.muster.client.KeyspaceDetails;
 import dev.muster.client.KeyspaceInfo;
 import java.math.BigInteger;
 import java.time.Duration;
+import java.util.Optional;
 
-/** Refuses changes of a keyspace that cannot be undone and look like a typing error. Stateless. */
+/** Refuses or reports changes of a keyspace that cannot be undone and look like a typing error. Stateless. */
 final class CostlyKeyChanges {
     private static final BigInteger YEAR_SECONDS =
             BigInteger.valueOf(Duration.ofDays(365).toSeconds());
@@ -37,6 +39,18 @@ final class CostlyKeyChanges {
                     "at most " + limit
                             + ", or --yes: the ceiling would reach the maximum within a year, and a rate is never lowered");
         }
+    }
+
+    /** Returns a warning if the ceiling reaches the maximum within a year. A creation is never refused for that. */
+    static Optional<String> shortLife(KeyspaceDetails keyspace) {
+        BigInteger max = keyspace.info().max().toBigInteger();
+        return keyspace.rate()
+                .map(rate -> max.subtract(rate.ceiling().toBigInteger()).divide(BigInteger.valueOf(rate.perSecond())))
+                .filter(seconds -> seconds.signum() > 0 && seconds.compareTo(YEAR_SECONDS) < 0)
+                .map(seconds -> "the ceiling of keyspace " + keyspace.info().name() + " reaches the maximum in "
+                        + LastingRate.span(seconds.longValueExact()) + ", even if no number is used; from then on a "
+                        + "restore closes the keyspace. A rate is never lowered, so use a keyspace with a larger range "
+                        + "or a lower rate");
     }
 
     private static BigInteger remaining(KeyspaceInfo keyspace, Key max) {

@@ -42,7 +42,7 @@ final class KeysCommand {
                     + "so their restore can issue numbers twice";
     private static final String SAFE_NUMBER = "above all key sets and reserves that were handed out, "
             + "which can be far above the number that was used last";
-    private static final int MIN_WIDTH_WITH_EPOCH = 96;
+    static final int MIN_WIDTH_WITH_EPOCH = 96;
 
     private final Context context;
 
@@ -84,8 +84,10 @@ final class KeysCommand {
         KeyspaceSpec spec = KeyspaceSpec.of(name).width(width).start(start);
         KeyspaceDefinition whole = rate.addTo(KeyspaceDefinition.of(max == null ? spec : spec.max(max)));
         return context.run(client -> {
-            KeyspaceDetails details =
-                    client.keyspaces().create(share == null ? whole : whole.share(share.part(), share.parts()));
+            KeyspaceDefinition definition = share == null ? whole : whole.share(share.part(), share.parts());
+            KeyspaceDetails details = rate.isAuto()
+                    ? new AutomaticRate(client.keyspaces(), context.output()).create(definition)
+                    : client.keyspaces().create(definition);
             KeyspaceInfo created = details.info();
             context.output()
                     .result(
@@ -103,6 +105,8 @@ final class KeysCommand {
                                 + "restore; if it never has, resume it from " + next(created));
             }
             showOutlook(details);
+            CostlyKeyChanges.shortLife(details)
+                    .ifPresent(text -> context.output().printMessage("warning: " + text));
         });
     }
 
@@ -216,12 +220,15 @@ final class KeysCommand {
             @Mixin RateOptions rate,
             @Option(names = "--yes", description = "Confirms a rate at which the range lasts less than a year.")
                     boolean yes) {
-        KeyspaceUpdate update = rate.addTo(
+        KeyspaceUpdate given = rate.addTo(
                 max == null ? KeyspaceUpdate.none() : KeyspaceUpdate.none().max(max));
-        if (max == null && update.rate().isEmpty()) {
+        if (max == null && given.rate().isEmpty() && !rate.isAuto()) {
             throw CliException.invalid("nothing to change", "--max, --rate, or both");
         }
         return context.run(client -> {
+            KeyspaceUpdate update = rate.isAuto()
+                    ? new AutomaticRate(client.keyspaces(), context.output()).complete(name, given)
+                    : given;
             if (!yes && update.rate().isPresent()) {
                 KeyspaceInfo before = client.keyspaces().details(name).info();
                 CostlyKeyChanges.checkRate(
@@ -230,7 +237,9 @@ final class KeysCommand {
                         update.rate().orElseThrow(),
                         update.burst().orElse(0));
             }
-            KeyspaceDetails updated = client.keyspaces().update(name, update);
+            KeyspaceDetails updated = max == null && update.rate().isEmpty()
+                    ? client.keyspaces().details(name)
+                    : client.keyspaces().update(name, update);
             showChange(updated, "ends with", updated.info().max());
             showOutlook(updated);
             if (update.rate().isPresent()) {
@@ -321,7 +330,8 @@ final class KeysCommand {
             output.printMessage(
                     KeyspaceView.outlook(keyspace.info(), keyspace.rate().get()));
         } else if (output.isTable() && keyspace.info().width() < MIN_WIDTH_WITH_EPOCH) {
-            output.printMessage("without a rate, a restore closes this keyspace; 'muster keys update --rate' adds one");
+            output.printMessage("without a rate, a restore closes this keyspace; "
+                    + AutomaticRate.command(keyspace.info().name()) + " adds one");
         }
         warn(keyspace);
     }

@@ -9,9 +9,13 @@ import dev.muster.cli.context.ExitCode;
 import dev.muster.client.Key;
 import dev.muster.client.KeyStatus;
 import dev.muster.client.KeyspaceInfo;
+import dev.muster.client.KeyspaceRate;
 import dev.muster.client.KeyspaceSpec;
 import dev.muster.client.LedgerRange;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -172,6 +176,101 @@ final class KeysCommandTest {
         assertThat(run.messages()).contains("lasts until 2", "skip 550 numbers and continue with 1000551");
         assertThat(keys("create order --rate 1000").messages()).contains("more than 200 years");
         assertThat(keys("create ticket --width 31").messages()).contains("a restore closes this keyspace");
+    }
+
+    @Test
+    void automaticRateIsPrintedAndSafeToRepeat() {
+        for (int i = 0; i < 2; i++) {
+            Run run = keys("create order --rate auto");
+            assertThat(run.data()).startsWith("keyspace order: 63 bits, from 1 to ");
+            assertThat(run.messages()).contains("chose a rate of 10000 numbers a second", "below 2^53");
+        }
+        assertThat(rateOf("order")).isEqualTo(10_000);
+
+        keys("create slow --rate 7");
+        Run slow = keys("create slow --rate auto");
+        assertThat(slow.exitCode()).isZero();
+        assertThat(slow.messages()).contains("a rate of 7 numbers a second already");
+        assertThat(keys("create slow --rate auto --start 5").exitCode()).isEqualTo(4);
+
+        assertThat(keys("create wide --width 96 --rate auto").exitCode()).isZero();
+        assertThat(keys("update wide --rate auto").exitCode()).isZero();
+        assertThat(registry.client.keyspaces().details("wide").rate()).isEmpty();
+    }
+
+    @Test
+    void automaticRateLastsACenturyByTheRegistrysOwnCalculation() {
+        Map<String, Long> rates = Map.of(
+                "--width 44", 5_000L,
+                "--width 44 --share 3/4", 1_000L,
+                "--width 44 --burst 16000000000000", 500L,
+                "--max 315584640003", 100L,
+                "--start 9000000000000000", 2_000L,
+                "--share 2/4", 10_000L,
+                "--width 95 --start 0x7fffffffffff000000000000", 10_000L);
+        int number = 0;
+        for (var expected : rates.entrySet()) {
+            String name = "k" + number++;
+            Instant century = Instant.now().plus(Duration.ofDays(36_525));
+            Run run = keys("create " + name + " --rate auto " + expected.getKey());
+
+            assertThat(run.exitCode()).as(run.messages()).isZero();
+            KeyspaceRate rate = registry.client.keyspaces().details(name).rate().orElseThrow();
+            assertThat(rate.perSecond()).as(expected.getKey()).isEqualTo(expected.getValue());
+            assertThat(rate.lastsUntil().orElse(Instant.MAX)).isAfterOrEqualTo(century.minusSeconds(1));
+        }
+        assertThat(keys("create site --rate auto --share 2/4").messages()).contains("below the maximum", "as strings");
+    }
+
+    @Test
+    void automaticRateOfAShortRangeNamesTheRateThatLasts() {
+        Run small = keys("create a --rate auto --width 36");
+        assertThat(small.exitCode()).isEqualTo(3);
+        assertThat(small.messages()).contains("--rate 21 lasts for 100 years");
+        assertThat(keys("create a --rate auto --width 31").messages()).contains("even --rate 1 lasts only 68 years");
+        assertThat(keys("create a --rate auto --max 315584000000").messages()).contains("--rate 99 lasts");
+        assertThat(keys("create a --rate auto --start 9007199254740000").messages())
+                .contains("to 2^53", "0 days");
+        assertThat(keys("create a --rate auto --share 5/4").messages()).contains("1 to 4");
+        assertThat(keys("create a --rate auto --width 8").messages()).contains("31 to 128");
+        assertThat(keys("create a --rate auto --start 9 --max 5").messages()).contains("at most the maximum");
+        assertThat(keys("create a --rate fast").messages()).contains("'fast' is not a long", "auto");
+        assertThat(registry.client.keyspaces().list()).isEmpty();
+    }
+
+    @Test
+    void automaticRateIsAddedFromTheNextNumberOnAndNeverChanged() {
+        String command = "'muster keys update old --rate auto'";
+        assertThat(keys("create old --width 44").messages()).contains(command);
+        Run exists = keys("create old --width 44 --rate auto");
+        assertThat(exists.exitCode()).isEqualTo(4);
+        assertThat(exists.messages()).contains(command);
+        keys("advance old --to 15000000000000 --yes");
+
+        assertThat(keys("update old --rate auto --max 15000000000099").exitCode())
+                .isEqualTo(3);
+        assertThat(keys("update old --rate auto").messages()).contains("chose a rate of 500 ");
+        assertThat(rateOf("old")).isEqualTo(500);
+
+        keys("update old --rate 20000");
+        for (String more : List.of("", " --burst 5", " --max 17000000000000")) {
+            assertThat(keys("update old --rate auto" + more).exitCode()).isZero();
+            assertThat(rateOf("old")).isEqualTo(20_000);
+        }
+        assertThat(registry.client.keyspaces().details("old").info().max()).isEqualTo(Key.of(17_000_000_000_000L));
+    }
+
+    @Test
+    void rateThatLastsLessThanAYearIsCreatedWithAWarning() {
+        Run run = keys("create pet --width 31 --rate 1000");
+
+        assertThat(run.exitCode()).isZero();
+        assertThat(run.messages()).contains("warning: the ceiling of keyspace pet reaches the maximum in 23 days");
+        assertThat(keys("create owner --width 31 --rate 1").messages()).doesNotContain("warning");
+    }
+
+    private long rateOf(String name) {
+        return registry.client.keyspaces().details(name).rate().orElseThrow().perSecond();
     }
 
     @Test

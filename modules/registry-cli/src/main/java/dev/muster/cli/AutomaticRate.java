@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli;
+
+import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.ExitCode;
+import dev.muster.cli.output.Output;
+import dev.muster.client.KeyspaceDefinition;
+import dev.muster.client.KeyspaceDetails;
+import dev.muster.client.KeyspaceInfo;
+import dev.muster.client.KeyspaceUpdate;
+import dev.muster.client.Keyspaces;
+import dev.muster.client.MusterException;
+
+/** Carries out {@code --rate auto}. A rate that a keyspace has already stays, whether it is higher or lower. Immutable. */
+record AutomaticRate(Keyspaces keyspaces, Output output) {
+    private static final String NEEDS_NONE =
+            "a keyspace of 96 bits or more continues after a restore without a rate, so it gets no rate and no burst";
+
+    /** Creates the keyspace of a definition that has no rate yet. */
+    KeyspaceDetails create(KeyspaceDefinition definition) {
+        if (definition.spec().width() >= KeysCommand.MIN_WIDTH_WITH_EPOCH) {
+            KeyspaceDetails created = keyspaces.create(rangeOf(definition));
+            output.printMessage(NEEDS_NONE);
+            return created;
+        }
+        LastingRate lasting = LastingRate.of(definition);
+        long rate = lasting.choose();
+        KeyspaceDetails created;
+        try {
+            created = keyspaces.create(definition.rate(rate));
+        } catch (MusterException e) {
+            if (e.reason() != MusterException.Reason.CONFLICT) {
+                throw e;
+            }
+            // The keyspace exists. This request changes nothing, and fails if the range differs.
+            created = keyspaces.create(rangeOf(definition));
+        }
+        String name = created.info().name();
+        long actual = created.rate()
+                .orElseThrow(() -> new CliException(
+                        ExitCode.REFUSED,
+                        "keyspace " + name + " exists with no rate; an operator adds one with " + command(name)))
+                .perSecond();
+        output.printMessage(actual == rate ? lasting.describe() : keeps(actual));
+        return created;
+    }
+
+    /** Returns the update with the rate, if it needs one. The result is empty if nothing is to be changed. */
+    KeyspaceUpdate complete(String name, KeyspaceUpdate update) {
+        KeyspaceDetails before = keyspaces.details(name);
+        KeyspaceInfo info = before.info();
+        if (info.width() >= KeysCommand.MIN_WIDTH_WITH_EPOCH) {
+            output.printMessage(NEEDS_NONE);
+            return update.max().map(KeyspaceUpdate.none()::max).orElse(KeyspaceUpdate.none());
+        }
+        if (before.rate().isPresent()) {
+            long rate = before.rate().get().perSecond();
+            output.printMessage(keeps(rate));
+            return update.burst().isPresent() ? update.rate(rate) : update;
+        }
+        LastingRate lasting = new LastingRate(
+                info.next().orElse(info.max().plus(1)).toBigInteger(),
+                update.max().orElse(info.max()).toBigInteger(),
+                update.burst());
+        output.printMessage(lasting.describe());
+        return update.rate(lasting.choose());
+    }
+
+    /** Returns the command that adds a rate, in quotes. */
+    static String command(String name) {
+        return "'muster keys update " + name + " --rate auto'";
+    }
+
+    private static String keeps(long rate) {
+        return "the keyspace has a rate of " + rate + " numbers a second already, and keeps it";
+    }
+
+    private static KeyspaceDefinition rangeOf(KeyspaceDefinition definition) {
+        KeyspaceDefinition whole = KeyspaceDefinition.of(definition.spec());
+        return definition
+                .share()
+                .map(share -> whole.share(share.part(), share.parts()))
+                .orElse(whole);
+    }
+}
