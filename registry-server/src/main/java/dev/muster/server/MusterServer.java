@@ -206,8 +206,13 @@ public final class MusterServer implements AutoCloseable {
         peerRequests.serve(started);
         bridges.follow(started);
         awaitEpoch(identity.clusterId(), started);
-        RegistryServices running =
-                RegistryServices.start(started, rpc.services(), calls, eventHistoryOptions(), config.crashGrace());
+        RegistryServices running = RegistryServices.start(
+                started,
+                rpc.services(),
+                calls,
+                eventHistoryOptions(),
+                config.crashGrace(),
+                Optional.of(folder.restartsFile()));
         services = running;
         // Only now, because a node that reports readiness has to accept calls.
         health.setMember(identity.phase() == Identity.Phase.MEMBER);

@@ -11,6 +11,7 @@ import dev.muster.server.lease.KeepAlives;
 import dev.muster.server.lease.LeaseReaper;
 import dev.muster.server.lease.MissedChecks;
 import dev.muster.server.lease.Sweeper;
+import dev.muster.server.lease.UnfinishedWaits;
 import dev.muster.server.lock.LockTable;
 import dev.muster.server.lock.WatchReporter;
 import dev.muster.server.membership.FeatureLevelUpgrade;
@@ -31,6 +32,7 @@ import dev.muster.server.rpc.service.Reads;
 import dev.muster.server.task.EventLoop;
 import dev.muster.server.task.Platform;
 import dev.muster.server.watch.WatchHub;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -48,7 +50,12 @@ public final class RegistryServices implements AutoCloseable {
     private final EventHistory events;
 
     private RegistryServices(
-            Replica replica, RpcServices rpc, PeerCalls calls, EventHistory.Options options, Duration crashGrace) {
+            Replica replica,
+            RpcServices rpc,
+            PeerCalls calls,
+            EventHistory.Options options,
+            Duration crashGrace,
+            Optional<Path> restartsFile) {
         Platform platform = rpc.platform();
         this.leaseLoop = platform.newLoop("lease");
         this.watchLoop = platform.newLoop("watch");
@@ -66,7 +73,9 @@ public final class RegistryServices implements AutoCloseable {
                 replica,
                 leaseLoop,
                 metrics::onLeasesExpired,
-                () -> clientPortProblem().isPresent());
+                () -> clientPortProblem().isPresent(),
+                restartsFile.map(file -> UnfinishedWaits.in(file, eventLoop)).orElseGet(UnfinishedWaits::inMemory),
+                options.reports());
         KeepAlives keepAlives = KeepAlives.start(replica, reaper, leaseLoop);
         CrashDetector crashes =
                 new CrashDetector(replica, reaper, platform, leaseLoop, crashGrace, metrics::onFalseSuspicion);
@@ -107,13 +116,18 @@ public final class RegistryServices implements AutoCloseable {
     /** Starts the components. Must be called once for each replica. */
     public static RegistryServices start(
             Replica replica, RpcServices rpc, PeerCalls calls, EventHistory.Options events) {
-        return start(replica, rpc, calls, events, SettingKeys.DEFAULT_CRASH_GRACE);
+        return start(replica, rpc, calls, events, SettingKeys.DEFAULT_CRASH_GRACE, Optional.empty());
     }
 
     /** Starts the components with this grace of crash detection; zero switches it off. */
     static RegistryServices start(
-            Replica replica, RpcServices rpc, PeerCalls calls, EventHistory.Options events, Duration crashGrace) {
-        return new RegistryServices(replica, rpc, calls, events, crashGrace);
+            Replica replica,
+            RpcServices rpc,
+            PeerCalls calls,
+            EventHistory.Options events,
+            Duration crashGrace,
+            Optional<Path> restartsFile) {
+        return new RegistryServices(replica, rpc, calls, events, crashGrace, restartsFile);
     }
 
     /** Names the links and the likely cause while this node leads, and no majority reaches its client port. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.muster.server.lease.KeepAlives;
 import dev.muster.server.lease.LeaseReaper;
 import dev.muster.server.lease.MissedChecks;
+import dev.muster.server.lease.UnfinishedWaits;
 import dev.muster.server.replica.Replicas;
 import dev.muster.server.replica.SingleReplica;
 import dev.muster.server.task.FakeEventLoop;
@@ -21,7 +22,8 @@ final class IdleNodeTest {
 
     @Test
     void timersOfLeasesStopOnAFollowerAndRunAgainWhenItLeads() {
-        LeaseReaper reaper = LeaseReaper.start(replica, loop, expired -> {}, () -> false);
+        LeaseReaper reaper =
+                LeaseReaper.start(replica, loop, expired -> {}, () -> false, UnfinishedWaits.inMemory(), report -> {});
         MissedChecks.start(replica, loop);
         long lease = Replicas.granted(replica, TTL);
         var renewal = KeepAlives.start(replica, reaper, loop).renew(List.of(lease));

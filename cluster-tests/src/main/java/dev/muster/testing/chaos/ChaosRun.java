@@ -180,7 +180,7 @@ public final class ChaosRun {
         violations.addAll(EventLogCheck.check(history.operations(), log));
         violations.addAll(WatchedLists.check(
                 history.observedLists(), log, finalState.position().revision()));
-        violations.addAll(LeaseTimes.check(history.leases(), history.faults(), leaseGrace));
+        violations.addAll(LeaseTimes.check(history.leases(), history.faults(), majorityRestarts(), leaseGrace));
         violations.addAll(LockHolders.check(history.locks()));
         MusterClient auditor = cluster.client();
         keyspaces.forEach(keyspace -> violations.addAll(
@@ -214,6 +214,13 @@ public final class ChaosRun {
                 + history.observedLists().size() + " leases=" + history.leases().size() + " grants="
                 + history.locks().size() + " " + broken
                 + (checked && violations.isEmpty() ? " PASS" : " FAIL");
+    }
+
+    private List<Long> majorityRestarts() {
+        return history.faults().stream()
+                .filter(fault -> Nemesis.fromTitle(fault.kind()).restartsMajority())
+                .map(Fault::healed)
+                .toList();
     }
 
     private Stream<Operation> acknowledged() {

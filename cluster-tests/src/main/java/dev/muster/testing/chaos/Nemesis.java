@@ -160,6 +160,11 @@ public enum Nemesis {
         };
     }
 
+    /** Returns whether a majority of the nodes restarts together. */
+    boolean restartsMajority() {
+        return this == KILL_MAJORITY || this == KILL_ALL || this == LOSE_ALL_POWER;
+    }
+
     /** Injects the fault into randomly selected nodes. All nodes must serve. */
     InjectedFault inject(TestCluster cluster, Random random) {
         TestNode leader = cluster.awaitLeader();

@@ -13,7 +13,8 @@ import java.util.List;
 /**
  * Checks that leases end in time. A lease must not end before its TTL has passed since the start of an acknowledged
  * keep-alive. It must end within a bound after the last keep-alive that the leader may have received. A fault can
- * extend a lease to its full TTL once more, and can delay its end until the cluster is healed. Stateless.
+ * extend a lease to its full TTL once more, and can delay its end until the cluster is healed. After a restart of a
+ * majority, a lease may stay for {@link Patience#RESTART_WAIT}, unless the present leader has granted or renewed it. Stateless.
  */
 public final class LeaseTimes {
     private LeaseTimes() {}
@@ -21,14 +22,16 @@ public final class LeaseTimes {
     /**
      * Checks each lease.
      *
+     * @param restarts when a majority had a leader again after a common restart
      * @param grace the maximum time between the expiry of a lease and the removal of its instances in a healthy cluster
      */
-    public static List<Violation> check(List<LeaseHistory> leases, List<Fault> faults, Duration grace) {
+    public static List<Violation> check(
+            List<LeaseHistory> leases, List<Fault> faults, List<Long> restarts, Duration grace) {
         List<Violation> violations = new ArrayList<>();
         for (LeaseHistory lease : leases) {
             for (Lookup lookup : lease.lookups()) {
                 if (lookup.present()) {
-                    checkNotLate(lease, lookup, faults, grace, violations);
+                    checkNotLate(lease, lookup, faults, restarts, grace, violations);
                 } else {
                     checkNotEarly(lease, lookup, violations);
                 }
@@ -53,15 +56,28 @@ public final class LeaseTimes {
     }
 
     private static void checkNotLate(
-            LeaseHistory lease, Lookup lookup, List<Fault> faults, Duration grace, List<Violation> violations) {
+            LeaseHistory lease,
+            Lookup lookup,
+            List<Fault> faults,
+            List<Long> restarts,
+            Duration grace,
+            List<Violation> violations) {
         long latest =
                 lease.keepAlives().stream().mapToLong(KeepAlive::returned).max().orElse(lookup.invoked());
-        for (Fault fault : faults) {
-            if (fault.start() <= lookup.invoked()) {
-                latest = Math.max(latest, fault.healed());
+        long healed = faults.stream()
+                .filter(fault -> fault.start() <= lookup.invoked())
+                .mapToLong(Fault::healed)
+                .max()
+                .orElse(Long.MIN_VALUE);
+        long end = Math.max(latest, healed) + lease.ttl().toNanos();
+        boolean hasReturned = lease.keepAlives().stream()
+                .anyMatch(keepAlive -> keepAlive.acknowledged() && keepAlive.invoked() >= healed);
+        for (long restart : restarts) {
+            if (!hasReturned && restart <= lookup.invoked()) {
+                end = Math.max(end, restart + Patience.RESTART_WAIT.toNanos());
             }
         }
-        long overdue = lookup.invoked() - latest - lease.ttl().plus(grace).toNanos();
+        long overdue = lookup.invoked() - end - grace.toNanos();
         if (overdue > 0) {
             violations.add(new Violation(
                     Guarantee.LATE_EXPIRIES,

@@ -34,6 +34,9 @@ public final class Patience {
     /** What a restore adds to the ttl of a lease. */
     public static final Duration RESTORE_GRACE = Duration.ofSeconds(15);
 
+    /** After a restart of a majority, a lease that the leader has not seen renewed stays for this time. */
+    public static final Duration RESTART_WAIT = Duration.ofSeconds(65);
+
     /** For this time after a release, a lock that is watched stays free while others wait in its queue. */
     public static final Duration TURN = Duration.ofMillis(500);
 

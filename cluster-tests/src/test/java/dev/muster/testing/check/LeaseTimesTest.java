@@ -55,12 +55,30 @@ final class LeaseTimesTest {
         List<Fault> faults = List.of(new Fault("kill", "n1", "", 100, 170));
         List<LeaseHistory> alive = List.of(new LeaseHistory("s/k", TTL, KEEP_ALIVES, List.of(present(290, 291))));
         List<LeaseHistory> late = List.of(new LeaseHistory("s/k", TTL, KEEP_ALIVES, List.of(present(291, 292))));
-        assertThat(LeaseTimes.check(alive, faults, GRACE)).isEmpty();
-        assertThat(LeaseTimes.check(late, faults, GRACE)).hasSize(1);
+        assertThat(LeaseTimes.check(alive, faults, List.of(), GRACE)).isEmpty();
+        assertThat(LeaseTimes.check(late, faults, List.of(), GRACE)).hasSize(1);
+    }
+
+    @Test
+    void restartOfAMajorityKeepsOnlyAnAbsentLeaseAndOnlyOnce() {
+        long end = 170 + Patience.RESTART_WAIT.toNanos() + GRACE.toNanos();
+        List<KeepAlive> returned = List.of(new KeepAlive(0, 1, true), new KeepAlive(400, 410, true));
+
+        assertThat(checkAfterRestart(KEEP_ALIVES, present(end, end + 1))).isEmpty();
+        assertThat(checkAfterRestart(KEEP_ALIVES, present(end + 1, end + 2))).hasSize(1);
+        assertThat(checkAfterRestart(returned, present(530, 531))).isEmpty();
+        assertThat(checkAfterRestart(returned, present(531, 532))).hasSize(1);
+    }
+
+    private static List<Violation> checkAfterRestart(List<KeepAlive> keepAlives, Lookup lookup) {
+        List<Fault> faults = List.of(new Fault("kill-all", "all", "", 100, 170), new Fault("kill", "n1", "", 200, 300));
+        return LeaseTimes.check(
+                List.of(new LeaseHistory("s/k", TTL, keepAlives, List.of(lookup))), faults, List.of(170L), GRACE);
     }
 
     private static List<Violation> check(List<KeepAlive> keepAlives, Lookup... lookups) {
-        return LeaseTimes.check(List.of(new LeaseHistory("s/k", TTL, keepAlives, List.of(lookups))), List.of(), GRACE);
+        return LeaseTimes.check(
+                List.of(new LeaseHistory("s/k", TTL, keepAlives, List.of(lookups))), List.of(), List.of(), GRACE);
     }
 
     private static Lookup present(long from, long to) {

@@ -33,11 +33,15 @@ final class LeaseHolder {
     private static final long TIMEOUT_MILLIS = 600;
     private static final int MAX_KEEP_ALIVES = 20;
 
+    /** After a restart of a majority, a lease may stay for a minute. Further leases are observed meanwhile. */
+    private static final int MAX_LOOKUPS = 50;
+
     private final String name;
     private final List<RawNode> nodes;
     private final History history;
     private final ClientThreads threads;
     private final Random random;
+    private final List<LeaseHistory> lasting = new ArrayList<>();
     private int count;
 
     LeaseHolder(String name, List<RawNode> nodes, History history, ClientThreads threads, Random random) {
@@ -48,8 +52,9 @@ final class LeaseHolder {
         this.random = random;
     }
 
-    /** Observes one lease from its grant until its instance is gone or the run ends. */
+    /** Observes one lease from its grant until its instance is gone or the run ends. One that lasts gets a lookup in each further call. */
     void observeLease() {
+        lasting.removeIf(this::hasEnded);
         count++;
         String service = name + "-" + count;
         List<KeepAlive> keepAlives = new ArrayList<>();
@@ -62,7 +67,7 @@ final class LeaseHolder {
         keepAlives.add(new KeepAlive(granted, System.nanoTime(), true));
         int remainingKeepAlives = random.nextInt(MAX_KEEP_ALIVES);
         boolean present = true;
-        while (present && !threads.isStopped()) {
+        while (present && lookups.size() < MAX_LOOKUPS && !threads.isStopped()) {
             if (remainingKeepAlives-- > 0) {
                 keepAlives.add(keepAlive(lease.get()));
             }
@@ -74,7 +79,19 @@ final class LeaseHolder {
             }
             LockSupport.parkNanos(PAUSE.toNanos());
         }
-        history.add(new LeaseHistory(service, TTL, keepAlives, lookups));
+        LeaseHistory observed = new LeaseHistory(service, TTL, keepAlives, lookups);
+        history.add(observed);
+        if (present) {
+            lasting.add(observed);
+        }
+    }
+
+    private boolean hasEnded(LeaseHistory lease) {
+        long start = System.nanoTime();
+        Optional<Boolean> found = tryCall(() -> lookup(lease.key()));
+        found.ifPresent(present -> history.add(new LeaseHistory(
+                lease.key(), TTL, lease.keepAlives(), List.of(new Lookup(start, System.nanoTime(), present)))));
+        return !found.orElse(true);
     }
 
     /** Grants a lease and registers an instance under it. */

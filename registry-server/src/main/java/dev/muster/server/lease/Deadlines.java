@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,7 @@ final class Deadlines {
         private boolean held;
         private boolean pending;
         private boolean removed;
+        private boolean absent;
 
         private Entry(long id) {
             this.id = id;
@@ -50,6 +53,16 @@ final class Deadlines {
             if (!held) {
                 deadline = Math.max(deadline, arrival + ttlNanos);
             }
+        }
+
+        /** Whether the lease is older than the term, is not held, and has had no keep-alive in the term. */
+        boolean isAbsent() {
+            return absent && !held;
+        }
+
+        /** Records a keep-alive of the owner. */
+        void onReturn() {
+            absent = false;
         }
 
         /** Whether more than half of the time to live has passed since the last renewal. */
@@ -118,6 +131,18 @@ final class Deadlines {
         queue.clear();
     }
 
+    /** Marks all leases as absent, at the start of a term. */
+    void expectReturns() {
+        entries.values().forEach(entry -> entry.absent = true);
+    }
+
+    /** The absent leases that end before this time. */
+    Stream<Long> absent(long before) {
+        return entries.values().stream()
+                .filter(entry -> entry.isAbsent() && entry.deadline < before)
+                .map(entry -> entry.id);
+    }
+
     /** Renews these leases as if their keep-alives arrived at this time. */
     void renew(LongPredicate ids, long arrival) {
         entries.values().stream().filter(entry -> ids.test(entry.id)).forEach(entry -> entry.renew(arrival));
@@ -144,12 +169,17 @@ final class Deadlines {
      * Removes up to {@code limit} overdue leases from the queue and marks them as pending.
      *
      * @param held whether to take held leases, whose hold is over, or the other leases
+     * @param delay the time from now for which an overdue lease stays; usually 0
      */
-    List<Entry> takeDue(boolean held, long now, int limit) {
+    List<Entry> takeDue(boolean held, long now, int limit, ToLongFunction<Entry> delay) {
         List<Entry> due = new ArrayList<>();
         List<Entry> skipped = new ArrayList<>();
         while (due.size() < limit && !queue.isEmpty() && queue.first().queuedAt <= now) {
             Entry entry = queue.pollFirst();
+            long delayNanos = entry.deadline > now ? 0 : delay.applyAsLong(entry);
+            if (delayNanos > 0) {
+                entry.deadline = now + delayNanos;
+            }
             if (entry.deadline > now) {
                 entry.queuedAt = entry.deadline;
                 queue.add(entry);

@@ -9,6 +9,7 @@ import dev.muster.core.lease.Lease;
 import dev.muster.internal.v1.Barrier;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.ExpireLeases;
+import dev.muster.internal.v1.RestartNotice;
 import dev.muster.internal.v1.ResumeLeases;
 import dev.muster.internal.v1.Stamp;
 import dev.muster.server.replica.Failures;
@@ -28,6 +29,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +55,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The leases of a backup get more time, in each term that begins during the pause of the locks.
  *   <li>No lease expires while a fleet of clients is reconnecting; {@link ReconnectStorm} limits that time.
  *   <li>No lease expires while the client port is unreachable; {@link ExpiryPause} limits that time.
+ *   <li>After a restart of a majority, leases stay until their owners can have found the nodes; {@link RestartWait} limits that time.
  * </ul>
  */
 public final class LeaseReaper implements ReplicaListener {
@@ -82,6 +85,8 @@ public final class LeaseReaper implements ReplicaListener {
     private final AtomicBoolean asleep = new AtomicBoolean();
     private final Deadlines deadlines = new Deadlines();
     private final List<Runnable> outcomeListeners = new ArrayList<>();
+    private final MajorityRestart restart;
+    private final RestartWait restartWait;
     private long term;
     /** The epoch of the last processed event. */
     private long processedEpoch;
@@ -94,13 +99,21 @@ public final class LeaseReaper implements ReplicaListener {
     private ExpiryPause pause;
     private ReconnectStorm storm = new ReconnectStorm(List.of(), 0);
 
-    private LeaseReaper(Replica replica, EventLoop loop, LongConsumer expired, BooleanSupplier isUnreachable) {
+    private LeaseReaper(
+            Replica replica,
+            EventLoop loop,
+            LongConsumer expired,
+            BooleanSupplier isUnreachable,
+            UnfinishedWaits unfinished,
+            Consumer<String> reports) {
         this.replica = replica;
         this.loop = loop;
         this.ticks = new OnDemandTimer(loop, TICK, this::tick, this::keepsTicking);
         this.expired = expired;
         this.isUnreachable = isUnreachable;
         this.pause = new ExpiryPause(isUnreachable);
+        this.restart = new MajorityRestart(replica, loop);
+        this.restartWait = new RestartWait(restart, unfinished, reports, loop);
     }
 
     /**
@@ -108,11 +121,18 @@ public final class LeaseReaper implements ReplicaListener {
      *
      * @param expired receives the numbers of expired leases
      * @param isUnreachable whether renewals cannot reach the client port of this node
+     * @param reports receives texts for the event log
      */
     public static LeaseReaper start(
-            Replica replica, EventLoop loop, LongConsumer expired, BooleanSupplier isUnreachable) {
-        LeaseReaper reaper = new LeaseReaper(replica, loop, expired, isUnreachable);
+            Replica replica,
+            EventLoop loop,
+            LongConsumer expired,
+            BooleanSupplier isUnreachable,
+            UnfinishedWaits unfinished,
+            Consumer<String> reports) {
+        LeaseReaper reaper = new LeaseReaper(replica, loop, expired, isUnreachable, unfinished, reports);
         replica.addListener(reaper);
+        loop.execute(reaper.restartWait::start);
         loop.execute(() -> reaper.followLeadership(replica.leadership()));
         return reaper;
     }
@@ -120,6 +140,11 @@ public final class LeaseReaper implements ReplicaListener {
     @Override
     public void onLeadership(Leadership leadership) {
         loop.execute(() -> followLeadership(leadership));
+    }
+
+    @Override
+    public void onRestartNotice(RestartNotice notice) {
+        loop.execute(() -> restart.onNotice(notice));
     }
 
     /** Updates the deadlines before the next tick if the event ring could otherwise discard unprocessed events. */
@@ -209,6 +234,7 @@ public final class LeaseReaper implements ReplicaListener {
     }
 
     private void followLeadership(Leadership leadership) {
+        restart.onLeadership(leadership);
         long currentTerm = leadership.leads() ? leadership.term() : 0;
         if (currentTerm == term) {
             return;
@@ -223,6 +249,7 @@ public final class LeaseReaper implements ReplicaListener {
             scan(replica.state());
             storm = new ReconnectStorm(replica.state().sessions().all(), lastTick);
             pause = new ExpiryPause(isUnreachable);
+            deadlines.expectReturns();
         }
         outcomeListeners.forEach(Runnable::run);
     }
@@ -239,6 +266,7 @@ public final class LeaseReaper implements ReplicaListener {
             deadlines.extend(late);
         }
         update(replica.state());
+        restartWait.survey(deadlines, term, now);
         checkMembers(now);
         boolean isPaused = pause.delaysExpiries(deadlines, now);
         delaysExpiries = storm.delaysExpiries(now) || isPaused;
@@ -267,7 +295,8 @@ public final class LeaseReaper implements ReplicaListener {
 
     /** Submits the expiry of overdue leases: of held leases if {@code held} is true, of the others otherwise. */
     private void expire(boolean held, long now) {
-        List<Deadlines.Entry> due = deadlines.takeDue(held, now, MAX_BATCH);
+        List<Deadlines.Entry> due =
+                deadlines.takeDue(held, now, MAX_BATCH, lease -> restartWait.delayNanos(lease, replica.state(), now));
         if (!due.isEmpty()) {
             submit(
                     Command.newBuilder()

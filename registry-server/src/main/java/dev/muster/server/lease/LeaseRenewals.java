@@ -50,6 +50,7 @@ final class LeaseRenewals {
             Deadlines.Entry entry = entry(position, deadlines);
             if (entry != null) {
                 entry.renew(arrival);
+                entry.onReturn();
             }
         }
     }

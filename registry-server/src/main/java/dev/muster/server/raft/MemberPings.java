@@ -6,6 +6,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.muster.internal.v1.PeerView;
 import dev.muster.internal.v1.PortComplaint;
+import dev.muster.internal.v1.RestartNotice;
 import dev.muster.server.raft.transport.PeerConnector;
 import dev.muster.server.raft.transport.PingTopic;
 import dev.muster.server.replica.Peer;
@@ -37,6 +38,9 @@ final class MemberPings implements AutoCloseable {
     private static final Duration LARGE_TIMEOUT = Duration.ofSeconds(3);
 
     private static final Duration COMPLAINT_TIMEOUT = Duration.ofSeconds(1);
+
+    /** As long as that of an ordinary ping: nodes that have just started answer slowly. */
+    private static final Duration NOTICE_TIMEOUT = Duration.ofSeconds(4);
 
     /** A timeout discards connections, and new TLS handshakes would add to the congestion. */
     private static final Duration CONGESTION_TIMEOUT = Duration.ofSeconds(8);
@@ -142,6 +146,10 @@ final class MemberPings implements AutoCloseable {
 
     void tellAll(PortComplaint complaint) {
         tellAll(PingTopic.PORT_COMPLAINT, complaint.toByteArray(), COMPLAINT_TIMEOUT);
+    }
+
+    void tellAll(RestartNotice notice) {
+        tellAll(PingTopic.RESTART, notice.toByteArray(), NOTICE_TIMEOUT);
     }
 
     private void tellAll(PingTopic topic, byte[] content, Duration timeout) {

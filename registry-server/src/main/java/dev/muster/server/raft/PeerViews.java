@@ -4,6 +4,7 @@ package dev.muster.server.raft;
 import com.google.common.primitives.Longs;
 import dev.muster.internal.v1.PeerView;
 import dev.muster.internal.v1.PortComplaint;
+import dev.muster.internal.v1.RestartNotice;
 import dev.muster.server.raft.transport.PeerServer;
 import dev.muster.server.raft.transport.PingTopic;
 import dev.muster.server.replica.Peer;
@@ -25,7 +26,7 @@ record PeerViews(
         IntSupplier featureLevel)
         implements SilentLeader.Peers {
 
-    /** Answers the pings of the others from now on, and passes their complaints to the listener. */
+    /** Answers the pings of the others from now on, and passes their complaints and notices to the listener. */
     void serve(SilentLeader silence, Congestion congestion, ElectionTurns turns, ReplicaListener listener) {
         port.answerPings(PingTopic.TURN, content -> {
             boolean isGranted = content.length == Long.BYTES
@@ -44,6 +45,10 @@ record PeerViews(
         });
         port.answerPings(PingTopic.PORT_COMPLAINT, content -> {
             listener.onPortComplaint(PortComplaint.parseFrom(content));
+            return new byte[0];
+        });
+        port.answerPings(PingTopic.RESTART, content -> {
+            listener.onRestartNotice(RestartNotice.parseFrom(content));
             return new byte[0];
         });
     }

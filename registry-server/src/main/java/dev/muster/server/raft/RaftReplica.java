@@ -9,12 +9,14 @@ import dev.muster.core.event.EventRecord;
 import dev.muster.internal.v1.Barrier;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.PortComplaint;
+import dev.muster.internal.v1.RestartNotice;
 import dev.muster.server.memory.HeapShortage;
 import dev.muster.server.memory.LeaderQuota;
 import dev.muster.server.metrics.RaftMetrics;
 import dev.muster.server.raft.preflight.MembersCopy;
 import dev.muster.server.raft.preflight.MetadataPreflight;
 import dev.muster.server.raft.preflight.StoragePreflight;
+import dev.muster.server.raft.preflight.VoteRecord;
 import dev.muster.server.raft.preflight.VoteStore;
 import dev.muster.server.raft.transport.PeerConnector;
 import dev.muster.server.raft.transport.PeerServer;
@@ -39,6 +41,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -133,6 +136,7 @@ public final class RaftReplica implements Replica {
     private final RaftServer server;
     private final RaftGroupId groupId;
     private final RaftPeerId selfId;
+    private final long termAtStart;
     private final RaftServer.Division division;
     private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -159,6 +163,7 @@ public final class RaftReplica implements Replica {
         this.selfId = RaftPeerId.valueOf(folder.identity().peerId());
         this.groupId = RaftGroupId.valueOf(
                 UUID.nameUUIDFromBytes((config.clusterId() + "/" + GROUP).getBytes(StandardCharsets.UTF_8)));
+        this.termAtStart = storedTerm(groupFolder().resolve(VoteStore.RATIS_FILE));
         DamagedCopies damagedCopies = new DamagedCopies(
                 new DamageRemedies(), verifier, electionTimeouts, System::nanoTime, faultReports, fatal);
         this.stateMachine = new RegistryStateMachine(
@@ -261,6 +266,13 @@ public final class RaftReplica implements Replica {
     /** The folder in which Ratis stores the log and the metadata of the group. */
     private Path groupFolder() {
         return folder.raftFolder().resolve(groupId.getUuid().toString()).resolve("current");
+    }
+
+    /** Read before Ratis starts, because the first request of a candidate changes the file. */
+    private static long storedTerm(Path voteFile) throws IOException {
+        return Files.exists(voteFile)
+                ? VoteRecord.read(voteFile).map(VoteRecord::term).orElse(0L)
+                : 0;
     }
 
     private RaftServer buildServer(DamagedCopies damagedCopies) throws IOException {
@@ -648,6 +660,16 @@ public final class RaftReplica implements Replica {
     @Override
     public void tellMembers(PortComplaint complaint) {
         pings.tellAll(complaint);
+    }
+
+    @Override
+    public void tellMembers(RestartNotice notice) {
+        pings.tellAll(notice);
+    }
+
+    @Override
+    public long termAtStart() {
+        return termAtStart;
     }
 
     @Override

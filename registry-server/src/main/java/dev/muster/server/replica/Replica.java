@@ -6,6 +6,7 @@ import dev.muster.core.apply.CommandResult;
 import dev.muster.core.validation.Validation;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.PortComplaint;
+import dev.muster.internal.v1.RestartNotice;
 import dev.muster.v1.Result;
 import java.util.List;
 import java.util.Optional;
@@ -132,6 +133,14 @@ public interface Replica extends AutoCloseable {
      * replica without other members does nothing.
      */
     default void tellMembers(PortComplaint complaint) {}
+
+    /** Passes the notice to the listeners of the other members in the same way. */
+    default void tellMembers(RestartNotice notice) {}
+
+    /** The newest term that was on the disk when this process started; 0 if the node had no data. */
+    default long termAtStart() {
+        return 0;
+    }
 
     /** Writes a snapshot. Completes when the snapshot is durable and has been verified by reading it back. */
     CompletableFuture<SnapshotTaken> takeSnapshot();

@@ -4,6 +4,7 @@ package dev.muster.server.replica;
 import dev.muster.core.RegistryState;
 import dev.muster.core.event.EventRecord;
 import dev.muster.internal.v1.PortComplaint;
+import dev.muster.internal.v1.RestartNotice;
 import java.util.List;
 
 /**
@@ -36,4 +37,7 @@ public interface ReplicaListener {
 
     /** Called on any thread when another member cannot reach the client port of its leader. */
     default void onPortComplaint(PortComplaint complaint) {}
+
+    /** Called on any thread when another member tells of its restart. */
+    default void onRestartNotice(RestartNotice notice) {}
 }

@@ -4,6 +4,7 @@ package dev.muster.server.replica;
 import dev.muster.core.RegistryState;
 import dev.muster.core.event.EventRecord;
 import dev.muster.internal.v1.PortComplaint;
+import dev.muster.internal.v1.RestartNotice;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -47,5 +48,10 @@ public final class ReplicaListeners implements ReplicaListener {
     @Override
     public void onPortComplaint(PortComplaint complaint) {
         listeners.forEach(listener -> listener.onPortComplaint(complaint));
+    }
+
+    @Override
+    public void onRestartNotice(RestartNotice notice) {
+        listeners.forEach(listener -> listener.onRestartNotice(notice));
     }
 }

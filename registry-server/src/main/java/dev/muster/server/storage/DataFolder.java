@@ -28,6 +28,7 @@ import java.util.zip.CRC32C;
  * members       a copy of the Ratis file with the members, with a checksum
  * votes         a copy of the Ratis file with the term and the vote, with a checksum
  * clean         exists only after a clean shutdown
+ * restarts      exists while the leader waits for absent clients after a restart, and counts such waits in a row
  * raft/         the log, the votes and the members, written by Ratis
  * snapshots/    snapshots of the state; the installation of a snapshot replaces the whole folder
  * snapshots.tmpTIME/  the previous snapshots during an installation; remains if the node was killed at that moment
@@ -437,6 +438,11 @@ public final class DataFolder implements AutoCloseable {
     /** The checksummed copy of the Ratis file with the term and the vote. */
     public Path voteCopyFile() {
         return root.resolve("votes");
+    }
+
+    /** The file that counts the unfinished waits for absent clients. */
+    public Path restartsFile() {
+        return root.resolve("restarts");
     }
 
     /** Records durably that the process shuts down cleanly. */

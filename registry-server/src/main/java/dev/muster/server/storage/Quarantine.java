@@ -31,6 +31,7 @@ final class Quarantine {
             "members",
             "votes",
             "probe",
+            "restarts",
             "restore",
             "raft",
             "snapshots",

@@ -44,7 +44,8 @@ final class LeaseReaperTest {
     private final LeaseReaper reaper = start();
 
     private LeaseReaper start() {
-        LeaseReaper started = LeaseReaper.start(replica, loop, expired::addAndGet, () -> isUnreachable);
+        LeaseReaper started = LeaseReaper.start(
+                replica, loop, expired::addAndGet, () -> isUnreachable, UnfinishedWaits.inMemory(), report -> {});
         loop.run();
         return started;
     }

@@ -3,6 +3,7 @@ package dev.muster.server.replica;
 
 import dev.muster.core.RegistryState;
 import dev.muster.internal.v1.Command;
+import dev.muster.internal.v1.RestartNotice;
 import dev.muster.v1.Result;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -27,6 +28,8 @@ public final class ScriptedReplica implements Replica {
     private boolean holdBarriers;
     private int throwingCalls;
     private int barriers;
+    private long termAtStart;
+    private final List<RestartNotice> notices = new ArrayList<>();
 
     public ScriptedReplica(Replica real) {
         this.real = real;
@@ -82,6 +85,26 @@ public final class ScriptedReplica implements Replica {
 
     public List<Command> submitted() {
         return submitted;
+    }
+
+    /** Lets the replica look like a process that has started with this term on its disk. */
+    public void startedIn(long term) {
+        termAtStart = term;
+    }
+
+    /** What the replica has told other members. */
+    public List<RestartNotice> notices() {
+        return notices;
+    }
+
+    @Override
+    public long termAtStart() {
+        return termAtStart;
+    }
+
+    @Override
+    public void tellMembers(RestartNotice notice) {
+        notices.add(notice);
     }
 
     public int barriers() {

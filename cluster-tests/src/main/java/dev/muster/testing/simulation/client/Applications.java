@@ -71,6 +71,11 @@ public final class Applications {
         stage.observations.repairs.add(stage.scheduler.nanoTime());
     }
 
+    /** Records that a majority has a leader again after a common restart. */
+    public void majorityRestarted() {
+        stage.observations.majorityRestarts.add(stage.scheduler.nanoTime());
+    }
+
     /** Begins no further calls. Calls under way end, and registrations, views and elections go on. */
     public void stopLoad() {
         stage.loaded = false;

@@ -131,7 +131,7 @@ final class Judge {
         List<LeaseHistory> leases = registrations.stream()
                 .flatMap(registration -> leaseAfterKill(registration, listings).stream())
                 .toList();
-        violations.addAll(LeaseTimes.check(leases, faults, Patience.EXPIRY));
+        violations.addAll(LeaseTimes.check(leases, faults, observations.majorityRestarts, Patience.EXPIRY));
     }
 
     /** The last keep-alive of a killed process comes before its end. The last moment of each listing stands for a lookup. */
@@ -144,10 +144,17 @@ final class Judge {
                 .map(killed -> new LeaseHistory(
                         registration.key(),
                         registration.ttl().plus(followsRestore ? Patience.RESTORE_GRACE : Duration.ZERO),
-                        List.of(new LeaseHistory.KeepAlive(killed, killed, false)),
+                        List.of(lastKeepAlive(registration.client(), killed)),
                         listed.within(new Span(killed, end)).spans().stream()
                                 .map(span -> new LeaseHistory.Lookup(span.until(), span.until(), true))
                                 .toList()));
+    }
+
+    /** A client that was undisturbed for the time of a recovery has renewed its session in that time. */
+    private LeaseHistory.KeepAlive lastKeepAlive(String client, long killed) {
+        Span last = Span.before(killed, Patience.RECOVERY);
+        Periods undisturbed = conditions.steady().and(conditions.healthy().getOrDefault(client, Periods.of()));
+        return new LeaseHistory.KeepAlive(last.from(), killed, undisturbed.cover(last));
     }
 
     private void checkLocks() {

@@ -39,6 +39,7 @@ final class Observations {
     final List<LockCall> lockCalls = new ArrayList<>();
     final List<QueueCall> queueCalls = new ArrayList<>();
     final List<Long> repairs = new ArrayList<>();
+    final List<Long> majorityRestarts = new ArrayList<>();
     final List<Sighting> sightings = new ArrayList<>();
     /** The numbers that were taken one by one. */
     final History numbers;

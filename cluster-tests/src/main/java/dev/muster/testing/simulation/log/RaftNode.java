@@ -2,6 +2,7 @@
 package dev.muster.testing.simulation.log;
 
 import dev.muster.internal.v1.PortComplaint;
+import dev.muster.internal.v1.RestartNotice;
 import dev.muster.testing.simulation.kernel.Host;
 import java.time.Duration;
 import java.util.HashSet;
@@ -33,6 +34,9 @@ final class RaftNode {
 
         /** Another member cannot reach the client port of its leader. */
         void onPortComplaint(PortComplaint complaint);
+
+        /** Another member tells of a restart. */
+        void onRestartNotice(RestartNotice notice);
     }
 
     /**
@@ -115,6 +119,10 @@ final class RaftNode {
 
     void tellMembers(PortComplaint complaint) {
         links.forEach(link -> link.send(other -> other.listener.onPortComplaint(complaint)));
+    }
+
+    void tellMembers(RestartNotice notice) {
+        links.forEach(link -> link.send(other -> other.listener.onRestartNotice(notice)));
     }
 
     /** The number of members that form a majority. */

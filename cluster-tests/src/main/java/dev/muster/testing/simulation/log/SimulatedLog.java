@@ -37,6 +37,7 @@ public final class SimulatedLog {
     private final List<Peer> members;
     private final Genesis genesis;
     private final CommittedLog committed;
+    private final MajorityRestarts restarts;
     private final Map<String, Disk> disks = new HashMap<>();
     /** The newest process of each member. */
     private final Map<String, RaftNode> processes = new LinkedHashMap<>();
@@ -62,6 +63,7 @@ public final class SimulatedLog {
                 .setSettings(settings)
                 .build();
         this.committed = new CommittedLog(scheduler, genesis.getClusterId(), first.read());
+        this.restarts = new MajorityRestarts(members.size());
         members.forEach(member -> disks.put(member.node(), new Disk(first)));
     }
 
@@ -84,7 +86,9 @@ public final class SimulatedLog {
             throw new IllegalStateException(
                     host + " cannot start (expected: a member without a process, one of " + members + ")");
         }
-        SimulatedReplica replica = new SimulatedReplica(this, host, disk);
+        boolean hasRun = processes.containsKey(host.name());
+        SimulatedReplica replica = new SimulatedReplica(this, host, disk, hasRun ? disk.term : 0);
+        replica.addListener(restarts.ofProcess(host.name(), hasRun));
         processes.put(host.name(), replica.raft());
         host.onKill(() -> closeConnections(host.name()));
         return replica;
@@ -103,6 +107,11 @@ public final class SimulatedLog {
     /** Tells the listener of each entry, its events and the new state at the moment of the commit, once. */
     public void addCommitListener(ReplicaListener listener) {
         committed.addListener(listener);
+    }
+
+    /** Runs the listener whenever a majority has returned from a common restart. */
+    public void onMajorityRestart(Runnable listener) {
+        restarts.addListener(listener);
     }
 
     /** Returns a backup of the committed state. */

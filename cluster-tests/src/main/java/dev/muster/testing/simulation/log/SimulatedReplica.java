@@ -8,6 +8,7 @@ import dev.muster.core.apply.EntryOutcome;
 import dev.muster.internal.v1.Barrier;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.PortComplaint;
+import dev.muster.internal.v1.RestartNotice;
 import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.LocatedState;
 import dev.muster.server.replica.Peer;
@@ -50,6 +51,7 @@ public final class SimulatedReplica implements Replica {
     private final Host host;
     private final Scheduler scheduler;
     private final Disk disk;
+    private final long termAtStart;
     private final RaftNode raft;
     private final Proposals proposals;
     private final FollowerContact contact;
@@ -66,11 +68,12 @@ public final class SimulatedReplica implements Replica {
     private long lagsUntilNanos;
     private boolean appliesSoon;
 
-    SimulatedReplica(SimulatedLog log, Host host, Disk disk) {
+    SimulatedReplica(SimulatedLog log, Host host, Disk disk, long termAtStart) {
         this.log = log;
         this.host = host;
         this.scheduler = host.scheduler();
         this.disk = disk;
+        this.termAtStart = termAtStart;
         this.located = disk.snapshot().read();
         this.raft = new RaftNode(log, host, disk, new RaftListener());
         this.proposals = new Proposals(log, raft);
@@ -192,6 +195,16 @@ public final class SimulatedReplica implements Replica {
     @Override
     public void tellMembers(PortComplaint complaint) {
         raft.tellMembers(complaint);
+    }
+
+    @Override
+    public void tellMembers(RestartNotice notice) {
+        raft.tellMembers(notice);
+    }
+
+    @Override
+    public long termAtStart() {
+        return termAtStart;
     }
 
     @Override
@@ -401,6 +414,11 @@ public final class SimulatedReplica implements Replica {
         @Override
         public void onPortComplaint(PortComplaint complaint) {
             listeners.onPortComplaint(complaint);
+        }
+
+        @Override
+        public void onRestartNotice(RestartNotice notice) {
+            listeners.onRestartNotice(notice);
         }
 
         @Override

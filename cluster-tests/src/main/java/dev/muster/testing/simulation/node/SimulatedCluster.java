@@ -134,6 +134,11 @@ public final class SimulatedCluster {
         log.addCommitListener(listener);
     }
 
+    /** Runs the listener whenever a majority has returned from a common restart. */
+    public void onMajorityRestart(Runnable listener) {
+        log.onMajorityRestart(listener);
+    }
+
     /** Fails with an AssertionError unless each node has the hashes of the committed state at its own log index. */
     public void checkStateHashes() {
         nodes.forEach(node -> log.checkStateHash(node.replica()));

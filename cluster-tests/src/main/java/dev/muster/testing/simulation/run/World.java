@@ -66,6 +66,7 @@ final class World {
         for (SimulatedNode node : next.nodes()) {
             node.host().setWallClockError(scheduler.between(CLOCK_ERROR.negated(), CLOCK_ERROR));
         }
+        next.onMajorityRestart(applications::majorityRestarted);
         next.addCommitListener(new ReplicaListener() {
             @Override
             public void onApplied(RegistryState state) {

@@ -26,6 +26,7 @@ final class NodeData {
             "votes",
             "operator-token",
             "clean",
+            "restarts",
             "restore",
             "replaced",
             "probe",

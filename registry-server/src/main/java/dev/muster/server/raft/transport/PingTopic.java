@@ -13,6 +13,8 @@ public enum PingTopic {
     TURN("turn"),
     /** Tells a {@code PortComplaint}. */
     PORT_COMPLAINT("port"),
+    /** Tells a {@code RestartNotice}. */
+    RESTART("restart"),
     /** Tells that messages of the leader arrive slowly. With a content, the sender has better links. */
     CONGESTION("congestion"),
     /** Has padding that needs packets of the full size. */

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.lease;
+
+import dev.muster.core.Locks;
+import dev.muster.core.RegistryState;
+import dev.muster.server.task.EventLoop;
+import dev.muster.server.task.OnDemandTimer;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Decides which overdue leases stay after a {@link MajorityRestart}. The nodes may have new addresses, which clients learn only when
+ * their DNS caches expire. Unlike a {@link ReconnectStorm}, the wait concerns only leases that no leader has seen renewed since,
+ * and none that carries a lock. Confined to the event loop.
+ */
+final class RestartWait {
+    /** After so many interrupted waits in a row, a node counts as crash-looping. Further waits would keep dead instances for ever. */
+    static final int MAX_INTERRUPTED = 3;
+
+    /** At most the shortest ttl, so that a lease has its ordinary deadline after a renewal. */
+    private static final Duration STEP = Duration.ofSeconds(1);
+
+    private final MajorityRestart restart;
+    private final UnfinishedWaits unfinished;
+    private final Consumer<String> reports;
+    private final EventLoop loop;
+    private final OnDemandTimer checks;
+
+    /** The term of the restart for which {@link #waits} was decided. */
+    private long decidedTerm;
+
+    private boolean waits;
+    private long lastSurvey;
+
+    RestartWait(MajorityRestart restart, UnfinishedWaits unfinished, Consumer<String> reports, EventLoop loop) {
+        this.restart = restart;
+        this.unfinished = unfinished;
+        this.reports = reports;
+        this.loop = loop;
+        this.checks = new OnDemandTimer(loop, STEP, this::checkEnd, () -> unfinished.count() > 0);
+        this.lastSurvey = loop.nanos();
+    }
+
+    /** Continues the count of the earlier processes of this node. */
+    void start() {
+        if (unfinished.count() > 0) {
+            checks.start();
+        }
+    }
+
+    /** Called at each tick of the leader of this term. Notes who has returned. */
+    void survey(Deadlines deadlines, long term, long now) {
+        if (restart.remainingNanos(now) == 0 || term < restart.term() || now - lastSurvey < STEP.toNanos()) {
+            return;
+        }
+        lastSurvey = now;
+        restart.awaitOnly(deadlines
+                .absent(now + restart.remainingNanos(now))
+                .filter(restart::awaits)
+                .limit(MajorityRestart.MAX_TOLD_LEASES + 1)
+                .toList());
+    }
+
+    /** Returns the time until the next decision about an overdue lease; 0 if the lease expires now. */
+    long delayNanos(Deadlines.Entry lease, RegistryState state, long now) {
+        long remaining = restart.remainingNanos(now);
+        if (remaining == 0 || !lease.isAbsent() || !restart.awaits(lease.id) || concernsLocks(lease.id, state)) {
+            return 0;
+        }
+        if (decidedTerm != restart.term()) {
+            decidedTerm = restart.term();
+            decide(remaining);
+        }
+        return waits ? Math.min(remaining, STEP.toNanos()) : 0;
+    }
+
+    private void decide(long remainingNanos) {
+        waits = unfinished.count() < MAX_INTERRUPTED;
+        if (waits) {
+            unfinished.set(unfinished.count() + 1);
+            checks.start();
+            reports.accept(
+                    "a majority of the nodes has restarted; instances whose clients have not returned stay listed"
+                            + " for up to " + (TimeUnit.NANOSECONDS.toSeconds(remainingNanos) + 1) + " s more");
+        } else {
+            reports.accept(
+                    "restarts have interrupted " + MAX_INTERRUPTED + " waits for absent clients in a row, so their"
+                            + " leases now expire after the ttl; find out why this node keeps restarting");
+        }
+    }
+
+    private void checkEnd() {
+        long now = loop.nanos();
+        if (restart.awaitsNone() || (restart.isSettled(now) && restart.remainingNanos(now) == 0)) {
+            unfinished.set(0);
+        }
+    }
+
+    private static boolean concernsLocks(long lease, RegistryState state) {
+        return lease == Locks.PAUSE_LEASE
+                || state.catalog().servicesUnderLease(lease).keySet().stream()
+                        .anyMatch(service -> service.namespace().equals(Locks.NAMESPACE));
+    }
+}

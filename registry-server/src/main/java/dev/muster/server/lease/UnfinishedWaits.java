@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.lease;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Executor;
+import java.util.function.IntConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The number of {@linkplain RestartWait waits} in a row that this node has begun and not finished. It outlasts the process. The file is
+ * not fsynced: its loss only permits further waits. Confined to the event loop.
+ */
+public final class UnfinishedWaits {
+    private static final Logger LOG = LoggerFactory.getLogger(UnfinishedWaits.class);
+
+    private final IntConsumer store;
+    private int count;
+
+    private UnfinishedWaits(int count, IntConsumer store) {
+        this.count = count;
+        this.store = store;
+    }
+
+    /** For a node without a data folder. */
+    public static UnfinishedWaits inMemory() {
+        return new UnfinishedWaits(0, count -> {});
+    }
+
+    /** Reads the file. {@code writer} runs the later writes, in order. */
+    public static UnfinishedWaits in(Path file, Executor writer) {
+        return new UnfinishedWaits(read(file), count -> writer.execute(() -> write(file, count)));
+    }
+
+    int count() {
+        return count;
+    }
+
+    void set(int next) {
+        count = next;
+        store.accept(next);
+    }
+
+    private static int read(Path file) {
+        try {
+            return Files.exists(file)
+                    ? Math.max(0, Integer.parseInt(Files.readString(file).strip()))
+                    : 0;
+        } catch (IOException | NumberFormatException e) {
+            LOG.warn("cannot read {}, so the count of restarts begins at 0: {}", file, e.toString());
+            return 0;
+        }
+    }
+
+    private static void write(Path file, int count) {
+        try {
+            if (count == 0) {
+                Files.deleteIfExists(file);
+            } else {
+                Files.writeString(file, count + "\n");
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot update the count of restarts in {}: {}", file, e.toString());
+        }
+    }
+}
