@@ -95,6 +95,7 @@ final class NewAddressesTest {
                                 "--node=n" + number,
                                 "--cluster=addresses",
                                 "--preset=local",
+                                "--insecure=true",
                                 "--data=" + folder.resolve("n" + number),
                                 "--listen=" + subnet + number + ":" + ports.port(0),
                                 "--advertise=n" + number + "." + NAME,
