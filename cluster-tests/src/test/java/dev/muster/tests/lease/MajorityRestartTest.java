@@ -85,7 +85,7 @@ final class MajorityRestartTest {
     }
 
     private static TestCluster cluster(String name, int nodes) {
-        return TestCluster.named("MajorityRestartTest-" + name).nodes(nodes).start();
+        return TestCluster.named("restart-" + name).nodes(nodes).start();
     }
 
     private static void restartTogether(TestCluster cluster, List<TestNode> nodes, Child... dying) {

@@ -39,6 +39,7 @@ final class NewAddressesTest {
     private static final String OLD_SUBNET = "127.0.1.";
     private static final String NEW_SUBNET = "127.0.2.";
     private static final Duration TTL = Duration.ofSeconds(10);
+    private static final Duration DISCOVERY = Duration.ofSeconds(5);
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private final Path folder = TestFolders.fresh("NewAddressesTest");
@@ -61,7 +62,9 @@ final class NewAddressesTest {
         }
         Child dead = register(build, "dead");
         register(build.with("-Dsun.net.inetaddr.ttl=1"), "short-cache");
-        register(build, "default-cache");
+        Child client = register(build, "default-cache");
+        // A name that the client first resolves after the restart would lead it to the new address.
+        await("the client has resolved the names of all members").during(DISCOVERY).until(client::isAlive);
 
         nodes.forEach(Child::kill);
         dead.kill();

@@ -31,7 +31,6 @@ final class Quarantine {
             "members",
             "votes",
             "probe",
-            "restarts",
             "restore",
             "raft",
             "snapshots",
