@@ -39,7 +39,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class DefaultApplicationTest {
     private static final Duration OUTAGE = Duration.ofMinutes(2);
     private static final Duration FAILS_WITHIN = Duration.ofMillis(100);
-    private static final Path APPLICATIONS = Path.of("../integrations/tests").toAbsolutePath().normalize();
+    private static final Path APPLICATIONS =
+            Path.of("../integrations/tests").toAbsolutePath().normalize();
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     @RegisterExtension
@@ -53,7 +54,8 @@ final class DefaultApplicationTest {
 
     @Test
     void outageFailsOnlyTheInsertsOfAProcessThatHasStartedDuringIt(TestCluster cluster) throws Exception {
-        try (Postgres database = new Postgres(Programs.find("postgres").toRealPath().getParent())) {
+        try (Postgres database =
+                new Postgres(Programs.find("postgres").toRealPath().getParent())) {
             database.sql("create table ticket (id bigint primary key)");
             cluster.client().keyspaces().create(KeyspaceSpec.of("ticket").rate(10_000));
             start(cluster, database);
@@ -124,12 +126,14 @@ final class DefaultApplicationTest {
                 argv: [%s, '%s', '--spring.datasource.url=jdbc:%s', '--server.port=${port.http}']
                 register: {service: tickets, endpoints: {http: {host: 127.0.0.1, port: auto}}}
                 ready: {http: 'http://127.0.0.1:${port.http}/count', timeout: 5s}
-                """.formatted(java("spring-jpa/web", "tickets", "TicketsApplication"), endpoints, database.url()));
+                """.formatted(
+                        java("spring-jpa/web", "tickets", "TicketsApplication"), endpoints, database.url()));
         host.manifest("gateway", """
                 argv: [%s, '%s', --server.port=%3$d]
                 register: {service: gateway, endpoints: {http: {host: 127.0.0.1, port: %3$d}}}
                 ready: {tcp: '127.0.0.1:%3$d'}
-                """.formatted(java("spring-gateway", "gateway", "GatewayApplication"), endpoints, gatewayPort));
+                """.formatted(
+                        java("spring-gateway", "gateway", "GatewayApplication"), endpoints, gatewayPort));
         host.keeper(cluster);
         tickets.awaitReady();
         gateway.awaitReady();
@@ -143,7 +147,8 @@ final class DefaultApplicationTest {
             throw Programs.skipped("the application is not built; use the profile applications");
         }
         String jars = Files.readString(target.resolve("run.classpath")).strip();
-        Path options = Files.writeString(host.folder().resolve(name + ".options"), "-cp \"" + target + "/classes:" + jars + "\"");
+        Path options = Files.writeString(
+                host.folder().resolve(name + ".options"), "-cp \"" + target + "/classes:" + jars + "\"");
         return "%s, -Xmx256m, '-XX:TieredStopAtLevel=1', '@%s', dev.muster.%s.%s, --spring.application.name=%3$s"
                 .formatted(Jvm.JAVA, options, name, mainClass);
     }
@@ -155,7 +160,8 @@ final class DefaultApplicationTest {
     }
 
     private static int status(URI address) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(address).timeout(Duration.ofSeconds(5)).build();
+        HttpRequest request =
+                HttpRequest.newBuilder(address).timeout(Duration.ofSeconds(5)).build();
         return HTTP.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
     }
 }
