@@ -64,7 +64,9 @@ final class NewAddressesTest {
         register(build.with("-Dsun.net.inetaddr.ttl=1"), "short-cache");
         Child client = register(build, "default-cache");
         // A name that the client first resolves after the restart would lead it to the new address.
-        await("the client has resolved the names of all members").during(DISCOVERY).until(client::isAlive);
+        await("the client has resolved the names of all members")
+                .during(DISCOVERY)
+                .until(client::isAlive);
 
         nodes.forEach(Child::kill);
         dead.kill();
