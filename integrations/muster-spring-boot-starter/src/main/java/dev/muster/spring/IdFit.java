@@ -34,18 +34,25 @@ final class IdFit {
     }
 
     /** Returns the problem if the keyspace needs a rate and has none. */
-    static Optional<String> ofRate(KeyspaceDetails keyspace) {
+    static Optional<String> ofRate(KeyspaceDetails keyspace, Class<?> narrowest) {
         String name = keyspace.info().name();
         if (keyspace.rate().isPresent() || keyspace.info().width() >= WIDTH_WITH_EPOCH) {
             return Optional.empty();
         }
         return Optional.of("keyspace " + name + " has no rate, so a restore closes it, and by default inserts fail"
-                + " during an outage of the registry; run 'muster keys update " + name + " --rate auto'");
+                + " during an outage of the registry; run 'muster keys update " + name + rate(narrowest));
+    }
+
+    /** No rate that lasts for 100 years fits an int. */
+    private static String rate(Class<?> type) {
+        return type == Integer.class
+                ? " --rate 1', or a higher rate if inserts average more than one a second"
+                : " --rate auto'";
     }
 
     /** Returns the command that creates a keyspace for ids of this type. */
     static String creation(String name, Class<?> type) {
-        return "'muster keys create " + name + (type == Integer.class ? " --width 31 --rate 1" : " --rate auto")
-                + " --start NUMBER', with a start above all existing ids";
+        return "'muster keys create " + name + (type == Integer.class ? " --width 31" : "") + " --start ABOVE_ALL_IDS"
+                + rate(type);
     }
 }

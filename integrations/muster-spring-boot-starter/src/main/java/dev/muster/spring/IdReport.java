@@ -74,7 +74,8 @@ public final class IdReport {
                     ids.stream().flatMap(use -> IdFit.ofType(use.id(), use.type(), keyspace.info()).stream());
             replace(
                     keyspace.info().name(),
-                    Stream.concat(types, IdFit.ofRate(keyspace).stream()).toList());
+                    Stream.concat(types, IdFit.ofRate(keyspace, narrowest(ids)).stream())
+                            .toList());
         }
     }
 
@@ -97,11 +98,10 @@ public final class IdReport {
     }
 
     private synchronized void missing(String keyspace) {
-        boolean hasInt = usesOf(keyspace).stream().anyMatch(use -> use.type() == Integer.class);
         replace(
                 keyspace,
                 List.of("keyspace " + keyspace + " does not exist, so inserts fail; run "
-                        + IdFit.creation(keyspace, hasInt ? Integer.class : Long.class)));
+                        + IdFit.creation(keyspace, narrowest(usesOf(keyspace)))));
     }
 
     private synchronized void unchecked(String keyspace, String reason) {
@@ -122,6 +122,10 @@ public final class IdReport {
     @GuardedBy("this")
     private List<Use> usesOf(String keyspace) {
         return uses.stream().filter(use -> use.keyspace().equals(keyspace)).toList();
+    }
+
+    private static Class<?> narrowest(List<Use> ids) {
+        return ids.stream().anyMatch(use -> use.type() == Integer.class) ? Integer.class : Long.class;
     }
 
     private static String nameOf(Member member) {

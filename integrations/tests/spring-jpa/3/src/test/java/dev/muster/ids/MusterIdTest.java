@@ -135,7 +135,7 @@ final class MusterIdTest {
     void wrongIdsAreReportedAtTheStartUntilTheyAreRepaired(CapturedOutput log) throws Exception {
         Keyspaces keyspaces = muster.client().keyspaces();
         keyspaces.create(KeyspaceSpec.of("pet"));
-        String[] repairable = {"'muster keys update pet --max 2147483647'", "'muster keys update pet --rate auto'"};
+        String[] repairable = {"'muster keys update pet --max 2147483647'", "'muster keys update pet --rate 1'"};
         String[] unread = {"Pet.tag has no effect", "Visit.id has no effect"};
         try (ConfigurableApplicationContext application = run(List.of(Pet.class), "--visits=true")) {
             assertThat(log.getAll()).contains(repairable).contains(unread).doesNotContain("Pet.id has no effect");
@@ -196,7 +196,7 @@ final class MusterIdTest {
             assertThatThrownBy(() -> insert(application, new Ticket())).hasMessageContaining("31 bits");
 
             assertThat(log.getAll())
-                    .contains("'muster keys create late --rate auto")
+                    .contains("'muster keys create late --start ABOVE_ALL_IDS --rate auto'")
                     .doesNotContain("has no effect");
             assertThatThrownBy(() -> insert(application, new Voucher())).hasMessageContaining("NOT_FOUND");
             keyspaces.create(KeyspaceSpec.of("late").start(Key.of(7)));
