@@ -8,6 +8,7 @@ import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.ServiceView;
 import dev.muster.client.Subscription;
+import dev.muster.client.internal.connection.Probes;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
@@ -32,7 +33,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>With a {@link DiskCache} the view also stores its list on disk: the first list immediately, later ones at most
  * once a second, and the last one when the view or the client is closed. It reads the stored list if no node sends one.
- * The underlying copy is not affected by that, so the first list from a node replaces the stored one.
+ * The underlying copy is not affected by that. The list of a node replaces the stored one unless it is older, as the list of a
+ * restarted node is until that node has applied its log.
  */
 public final class LiveView implements ServiceView {
     /** The minimum time between two writes of a changing list. */
@@ -60,6 +62,10 @@ public final class LiveView implements ServiceView {
     private volatile @Nullable MusterException problem;
 
     private boolean diskRead;
+    private boolean diskAnswered;
+    /** The header of the last frame, while the copy waits for the comparison with the stored list. */
+    private @Nullable Header uncompared;
+
     private boolean writeScheduled;
     private long lastWriteNanos;
     /** Whether the last write contained the time of confirmation. */
@@ -158,7 +164,17 @@ public final class LiveView implements ServiceView {
     /** Publishes the effect of a frame that the copy has processed. */
     void frameApplied(ServiceListCopy.FrameResult result, Header header) {
         problem = null;
-        if (result == ServiceListCopy.FrameResult.CHANGED) {
+        ServiceSnapshot shown = current;
+        if (shown == null && cache != null && !diskAnswered && !Probes.isCurrent(header)) {
+            uncompared = header;
+            loadFromDisk();
+            return;
+        }
+        uncompared = null;
+        if (shown != null && shown.fromDisk() && isCopyOlderThan(shown, header)) {
+            return;
+        }
+        if (result == ServiceListCopy.FrameResult.CHANGED || shown == null || shown.fromDisk()) {
             ServiceSnapshot next = newSnapshot();
             current = next;
             updateConfirmation(header);
@@ -169,6 +185,14 @@ public final class LiveView implements ServiceView {
             updateConfirmation(header);
             scheduleWrite(lastWriteHadAge || age().equals(FOREVER) ? REFRESH_INTERVAL : Duration.ZERO);
         }
+    }
+
+    /** A node that a majority has confirmed belongs to the present cluster, whatever the history of the stored list was. */
+    private boolean isCopyOlderThan(ServiceSnapshot stored, Header header) {
+        Position position = stored.position();
+        return position.epochId() == copy.epochId()
+                ? copy.revision() < position.revision()
+                : !Probes.isCurrent(header) && Long.compareUnsigned(copy.epochOrdinal(), position.epochOrdinal()) <= 0;
     }
 
     /** Sets the reason why no frames arrive; null if there is none. */
@@ -184,11 +208,21 @@ public final class LiveView implements ServiceView {
         diskRead = true;
         Futures.whenDone(
                 cache.read(namespace, service),
-                (cached, failure) -> loop.execute(() -> {
-                    if (cached != null && cached.isPresent() && current == null) {
-                        showCachedList(cached.get());
-                    }
-                }));
+                (cached, failure) -> loop.execute(() -> diskAnswered(cached == null ? Optional.empty() : cached)));
+    }
+
+    private void diskAnswered(Optional<DiskCache.CachedList> cached) {
+        diskAnswered = true;
+        Header header = uncompared;
+        if (current != null) {
+            return;
+        }
+        if (cached.isPresent()
+                && (header == null || isCopyOlderThan(cached.get().list(), header))) {
+            showCachedList(cached.get());
+        } else if (header != null) {
+            frameApplied(ServiceListCopy.FrameResult.CHANGED, header);
+        }
     }
 
     private void showCachedList(DiskCache.CachedList cached) {

@@ -24,11 +24,14 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class DiskCacheTest {
@@ -81,6 +84,49 @@ class DiskCacheTest {
 
             assertThat(ids(view)).containsExactly("c");
             assertThat(view.age()).isZero();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void olderListOfARestartedNodeDoesNotReplaceTheStoredOne(boolean nodeAnswersFirst) {
+        storeList("a");
+        try (TestClient next = client()) {
+            ServiceView view = next.client.view("payments");
+            List<List<String>> shown = new CopyOnWriteArrayList<>();
+            view.onChange(list ->
+                    shown.add(list.all().stream().map(ServiceInstance::id).toList()));
+            FakeWatch stream = node.nextWatch().age(-1);
+            if (!nodeAnswersFirst) {
+                next.loop.run(((LiveView) view)::loadFromDisk);
+                done(view.ready());
+            }
+            stream.answerHello();
+            long watch = stream.subscription().getWatch();
+            stream.snapshot(watch, 3);
+            done(view.ready());
+            stream.delta(watch, 3, 9, List.of("b"), List.of());
+            await().until(() -> CompletableFuture.supplyAsync(((LiveView) view).copy()::revision, next.loop::execute)
+                            .join()
+                    == 9);
+            assertThat(ids(view)).containsExactly("a");
+
+            stream.age(0).progress(10);
+            await().until(() -> shown.contains(List.of("b")));
+            assertThat(view.isFromDisk()).isFalse();
+            assertThat(shown).doesNotContain(List.of());
+        }
+    }
+
+    @Test
+    void listOfANodeWithoutAMajorityIsUsedIfNoneIsStored() {
+        try (TestClient next = client()) {
+            ServiceView view = next.client.view("payments");
+            FakeWatch stream = node.nextWatch().age(-1);
+            stream.answerHello();
+            stream.snapshot(stream.subscription().getWatch(), 3, "c");
+
+            assertThat(ids(done(view.ready()))).containsExactly("c");
         }
     }
 
