@@ -2,6 +2,7 @@
 package dev.muster.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
@@ -118,6 +119,29 @@ final class RestartDuringOutageTest {
 
         try (ConfigurableApplicationContext gateway = gateway(absentNodes(nodesAreSilent), locator)) {
             assertAnswersAtOnce(new RestTemplate(), url(gateway, "/orders/"), "o1");
+        }
+    }
+
+    @Test
+    void gatewayHasTheRouteOfAServiceThatHasReturnedJustBeforeTheOutage() throws IOException {
+        Registration stopped = serve("stock", "s1");
+        ConfigurableApplicationContext gateway = gateway(muster.endpoint(), GATEWAY + "discovery.locator.enabled=true");
+        RestTemplate http = new RestTemplate();
+        String url = url(gateway, "/stock/");
+        await().ignoreExceptions().until(() -> "s1".equals(http.getForObject(url, String.class)));
+        stopped.close();
+        await().untilAsserted(() ->
+                assertThatThrownBy(() -> http.getForObject(url, String.class)).hasMessageContaining("404"));
+
+        serve("stock", "s2");
+        await().pollInterval(Duration.ofMillis(5))
+                .until(() ->
+                        !gateway.getBean(ServiceLists.class).instances("stock").isEmpty());
+        muster.stop();
+        try {
+            await().ignoreExceptions().until(() -> "s2".equals(http.getForObject(url, String.class)));
+        } finally {
+            muster.restart();
         }
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.spring.cloud;
 
-import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceView;
 import java.time.Duration;
 import java.util.List;
@@ -62,14 +61,8 @@ final class PreloadedLists implements SmartInitializingSingleton {
         return recent.stream().anyMatch(ServiceView::isFromDisk);
     }
 
-    /** Returns the recent services whose list has arrived and has instances. So no reader of these names waits for a list. */
+    /** Returns the services whose list, recent or in use, has arrived and has instances. So no reader of these names waits for a list. */
     List<String> services() {
-        return recent.stream()
-                .flatMap(view -> view.current().stream())
-                .flatMap(list -> list.all().stream().limit(1))
-                .map(ServiceInstance::service)
-                .distinct()
-                .sorted()
-                .toList();
+        return lists.listed();
     }
 }

@@ -133,6 +133,19 @@ public final class ServiceLists implements AutoCloseable {
         return list.read();
     }
 
+    /** Returns the services of the open lists that have instances. Does not block. */
+    List<String> listed() {
+        synchronized (lists) {
+            return lists.values().stream()
+                    .flatMap(list -> list.whole.current().stream())
+                    .flatMap(list -> list.all().stream().limit(1))
+                    .map(instance -> instance.service())
+                    .distinct()
+                    .sorted()
+                    .toList();
+        }
+    }
+
     /** Opens a list, which does not count as a use. Returns its view, with all instances. */
     ServiceView preload(String service) {
         return open(service).whole;

@@ -15,6 +15,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,8 +70,9 @@ final class ServiceNames implements AutoCloseable {
     }
 
     /**
-     * Returns the current names. While the registry does not answer, returns the last known ones; before its first answer,
-     * those of the preloaded lists. An exception would hide the services of other registries, and make Spring Cloud report the application as {@code DOWN}.
+     * Returns the current names. While the registry does not answer, returns the last known ones, and those of the open
+     * lists. An exception would hide the services of other registries, and make Spring Cloud report the application as
+     * {@code DOWN}.
      */
     List<String> get() {
         CompletableFuture<Void> current = read();
@@ -89,8 +91,15 @@ final class ServiceNames implements AutoCloseable {
             }
         }
         changes.beforeRead();
-        List<ServiceSummary> services = known;
-        return services == null ? preloaded.services() : names(services);
+        boolean areCurrent = current.isDone() && !isLate;
+        List<String> names = names(services());
+        // A service can have returned between the last read of the names and the outage.
+        return areCurrent
+                ? names
+                : Stream.concat(names.stream(), preloaded.services().stream())
+                        .distinct()
+                        .sorted()
+                        .toList();
     }
 
     private static List<String> names(List<ServiceSummary> services) {
