@@ -4,6 +4,8 @@ package dev.muster.spring;
 import dev.muster.client.Key;
 import dev.muster.client.KeyspaceDetails;
 import dev.muster.client.KeyspaceInfo;
+import java.math.BigInteger;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
@@ -14,23 +16,37 @@ final class IdFit {
     /** From this width on, a keyspace has no rate and needs none. */
     private static final int WIDTH_WITH_EPOCH = 96;
 
+    private static final Duration SHORTEST_LIFE = Duration.ofDays(3_650);
+
     private IdFit() {}
 
     /** Returns the problem if the keyspace can issue a number that does not fit the type of this id. */
-    static Optional<String> ofType(String id, Class<?> type, KeyspaceInfo keyspace) {
+    static Optional<String> ofType(String id, Class<?> type, KeyspaceDetails details) {
+        KeyspaceInfo keyspace = details.info();
         Key largest = LARGEST.get(type);
         if (largest == null || keyspace.max().compareTo(largest) <= 0) {
             return Optional.empty();
         }
         String problem = "@MusterId on " + id + " has the type " + type.getSimpleName() + ", but keyspace "
                 + keyspace.name() + " issues numbers up to " + keyspace.max() + " (expected: at most " + largest + ")";
-        String widen = "widen the id and its column";
-        if (keyspace.next().orElse(keyspace.max()).compareTo(largest) > 0) {
-            return Optional.of(problem + ", and its next number is too large already; " + widen
-                    + ", or use a new keyspace: " + creation("NEW_NAME", type));
-        }
-        return Optional.of(problem + ". A restore can jump beyond that, and all inserts then fail; " + widen
-                + ", or run 'muster keys update " + keyspace.name() + " --max " + largest + "'");
+        boolean isBeyond = keyspace.next().orElse(keyspace.max()).compareTo(largest) > 0;
+        String effect = isBeyond
+                ? ", and its next number is too large already"
+                : ". A restore can jump beyond that, and all inserts then fail";
+        String repair = isBeyond || reachesSoon(details, largest)
+                ? "use a new keyspace: " + creation("NEW_NAME", type)
+                : "run 'muster keys update " + keyspace.name() + " --max " + largest + "'";
+        return Optional.of(problem + effect + "; widen the id and its column, or " + repair);
+    }
+
+    /** A rate is never lowered, and a restore closes a keyspace whose ceiling has passed its maximum. */
+    private static boolean reachesSoon(KeyspaceDetails keyspace, Key max) {
+        return keyspace.rate()
+                .map(rate -> BigInteger.valueOf(rate.perSecond())
+                        .multiply(BigInteger.valueOf(SHORTEST_LIFE.toSeconds()))
+                        .add(rate.ceiling().toBigInteger()))
+                .filter(ceiling -> ceiling.compareTo(max.toBigInteger()) > 0)
+                .isPresent();
     }
 
     /** Returns the problem if the keyspace needs a rate and has none. */

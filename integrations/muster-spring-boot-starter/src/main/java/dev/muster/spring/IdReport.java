@@ -70,8 +70,7 @@ public final class IdReport {
     synchronized void check(KeyspaceDetails keyspace) {
         List<Use> ids = usesOf(keyspace.info().name());
         if (!ids.isEmpty()) {
-            Stream<String> types =
-                    ids.stream().flatMap(use -> IdFit.ofType(use.id(), use.type(), keyspace.info()).stream());
+            Stream<String> types = ids.stream().flatMap(use -> IdFit.ofType(use.id(), use.type(), keyspace).stream());
             replace(
                     keyspace.info().name(),
                     Stream.concat(types, IdFit.ofRate(keyspace, narrowest(ids)).stream())

@@ -105,8 +105,7 @@ final class KeysCommand {
                                 + "restore; if it never has, resume it from " + next(created));
             }
             showOutlook(details);
-            CostlyKeyChanges.shortLife(details)
-                    .ifPresent(text -> context.output().printMessage("warning: " + text));
+            warnOfShortLife(details);
         });
     }
 
@@ -242,6 +241,7 @@ final class KeysCommand {
                     : client.keyspaces().update(name, update);
             showChange(updated, "ends with", updated.info().max());
             showOutlook(updated);
+            warnOfShortLife(updated);
             if (update.rate().isPresent()) {
                 context.output().printMessage(NEW_BACKUP);
             }
@@ -322,6 +322,10 @@ final class KeysCommand {
                         "keyspace " + name + " " + words + " " + number,
                         List.of(name, number.toString()),
                         () -> KeyspaceView.details(keyspace));
+    }
+
+    private void warnOfShortLife(KeyspaceDetails keyspace) {
+        CostlyKeyChanges.shortLife(keyspace).ifPresent(text -> context.output().printMessage("warning: " + text));
     }
 
     private void showOutlook(KeyspaceDetails keyspace) {

@@ -269,6 +269,15 @@ final class KeysCommandTest {
         assertThat(keys("create owner --width 31 --rate 1").messages()).doesNotContain("warning");
     }
 
+    @Test
+    void maximumThatTheCeilingReachesWithinAYearIsSetWithAWarning() {
+        keys("create vet --rate auto");
+        Run run = keys("update vet --max 2147483647");
+
+        assertThat(run.exitCode()).isZero();
+        assertThat(run.messages()).contains("warning: the ceiling of keyspace vet reaches the maximum in");
+    }
+
     private long rateOf(String name) {
         return registry.client.keyspaces().details(name).rate().orElseThrow().perSecond();
     }

@@ -151,6 +151,21 @@ final class MusterIdTest {
         }
     }
 
+    @Entity(name = "Vet")
+    static class Vet {
+        @Id
+        @MusterId("vet")
+        Integer id;
+    }
+
+    @Test
+    void aLowerMaximumIsNoRepairIfTheCeilingWouldSoonPassIt(CapturedOutput log) {
+        muster.client().keyspaces().create(KeyspaceSpec.of("vet").rate(10_000));
+        run(List.of(Vet.class)).close();
+
+        assertThat(log.getAll()).contains("keys create NEW_NAME --width 31").doesNotContain("--max");
+    }
+
     @Test
     void anIdleApplicationHoldsAThousandIdsAndSkipsZero(CapturedOutput log) {
         Keyspaces keyspaces = muster.client().keyspaces();
