@@ -48,6 +48,9 @@ final class ForwardedWritesTest {
         for (int i = 0; i < WRITES; i++) {
             writes.add(RegistryGrpc.newFutureStub(follower.channel).register(Replicas.register("orders", "i" + i, 0)));
             if (writes.size() % AT_ONCE == 0) {
+                // A disturbance before any write has reached the leader causes only retries.
+                await().until(() ->
+                        !leader.applying.getQueue().isEmpty() || writes.stream().allMatch(ListenableFuture::isDone));
                 disturb(writes.size() / AT_ONCE, held);
                 await().until(() -> writes.stream().allMatch(ListenableFuture::isDone));
                 held = holdWrites();
@@ -77,9 +80,14 @@ final class ForwardedWritesTest {
     }
 
     /** Writes are under way until this is counted down: else a fast machine is done with all before they are disturbed. */
-    private CountDownLatch holdWrites() {
+    private CountDownLatch holdWrites() throws InterruptedException {
         CountDownLatch held = new CountDownLatch(1);
-        leader.applying.execute(() -> assertThatCode(held::await).doesNotThrowAnyException());
+        CountDownLatch holds = new CountDownLatch(1);
+        leader.applying.execute(() -> {
+            holds.countDown();
+            assertThatCode(held::await).doesNotThrowAnyException();
+        });
+        holds.await();
         return held;
     }
 
