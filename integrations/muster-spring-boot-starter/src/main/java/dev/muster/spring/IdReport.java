@@ -80,10 +80,11 @@ public final class IdReport {
 
     /** Reports those of these annotated members that Hibernate has not added. */
     synchronized void checkRead(Collection<Member> annotated) {
+        List<String> read = uses.stream().map(Use::id).toList();
         unread = annotated.stream()
                 .map(IdReport::nameOf)
                 .distinct()
-                .filter(id -> uses.stream().noneMatch(use -> use.id().equals(id)))
+                .filter(id -> !read.contains(id))
                 .sorted()
                 .map(id -> "@MusterId on " + id + " has no effect (expected: beside the @Id of an entity of Hibernate);"
                         + " remove the annotation, and assign muster.keyspace(NAME).failFast().nextLong() yourself")
