@@ -31,6 +31,12 @@
       <artifactId>test-support</artifactId>
     </dependency>
     <dependency>
+      <!-- The PostgreSQL of test-support waits with it. -->
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>dev.muster</groupId>
       <artifactId>registry-server</artifactId>
       <exclusions>
