@@ -72,6 +72,9 @@ public final class MusterServer implements AutoCloseable {
     private static final Duration FAILOVER_PREPARATION_INTERVAL = Duration.ofSeconds(10);
     private static final Duration MEMBERSHIP_CHECK_INTERVAL = Duration.ofSeconds(2);
 
+    /** A leader that stops waits this long until the event log has the reason of the change. */
+    private static final Duration LAST_REPORT_TIMEOUT = Duration.ofSeconds(1);
+
     private final ServerConfig config;
     private final Fatal fatal;
     private final DataFolder folder;
@@ -160,7 +163,10 @@ public final class MusterServer implements AutoCloseable {
                             .withRequestsPerSecond(config.requestsPerSecond()),
                     new LocalNode(
                             new NodeInfo(
-                                    config.node(), folder.identity().storageId(), RaftReplica.GROUP, Version.CURRENT),
+                                    config.node(),
+                                    folder.identity().storageId(),
+                                    RaftGroupConfig.GROUP,
+                                    Version.CURRENT),
                             health,
                             peerRequests),
                     metrics,
@@ -414,8 +420,8 @@ public final class MusterServer implements AutoCloseable {
     @Override
     public void close() {
         RaftReplica current = replica;
-        if (current != null) {
-            current.tryTransferLeadership();
+        if (current != null && current.tryTransferLeadership()) {
+            reports.flush(LAST_REPORT_TIMEOUT);
         }
         stopChecks();
         closeComponents();

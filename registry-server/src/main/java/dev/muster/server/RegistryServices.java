@@ -65,7 +65,7 @@ public final class RegistryServices implements AutoCloseable {
         this.leaderLink = new LeaderLink(replica, leader, rpc.connector(), platform);
         replica.addListener(leaderLink);
         calls.checkConnections(platform);
-        this.unreachable = new UnreachableLeader(replica, rpc.connector(), platform, options.reports());
+        this.unreachable = new UnreachableLeader(replica, rpc.connector(), platform);
         replica.addListener(unreachable);
         Freshness freshness = new Freshness(replica, leaderLink, platform::nanos);
         ServiceMetrics metrics = rpc.metrics().services();

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.health;
 
+import dev.muster.server.leadership.Evidence;
 import dev.muster.server.storage.DiskSpace;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Keeps the disk from becoming full during a write. While the free space is below the reserve, the node rejects
- * writes of clients and transfers leadership to another node. Below a quarter of the reserve the process ends, while
+ * writes of clients and is unfit to lead. Below a quarter of the reserve the process ends, while
  * its files are still intact. Confined to one thread.
  *
  * <p>Ending right at the reserve would be an outage when all disks are low. Going on as a follower is not enough,
@@ -27,13 +29,13 @@ final class DiskSpaceMonitor {
 
     private final DiskSpace disk;
     private final Node node;
-    private final LeadershipTransfer leadership;
+    private final Consumer<Optional<Evidence>> evidence;
     private boolean low;
 
-    DiskSpaceMonitor(DiskSpace disk, Node node, LeadershipTransfer leadership) {
+    DiskSpaceMonitor(DiskSpace disk, Node node, Consumer<Optional<Evidence>> evidence) {
         this.disk = disk;
         this.node = node;
-        this.leadership = leadership;
+        this.evidence = evidence;
     }
 
     /** Measures the free space once, reacts to it and returns it. */
@@ -48,6 +50,7 @@ final class DiskSpaceMonitor {
             node.rejectWrites(Optional.empty());
             node.report("enough space is free again: " + space);
         }
+        evidence.accept(low ? Optional.of(Evidence.of(space.toString())) : Optional.empty());
         return space;
     }
 
@@ -57,6 +60,5 @@ final class DiskSpaceMonitor {
             node.rejectWrites(Optional.of(space + "; the node accepts writes again when enough space is free"));
             node.report(space + "; this node rejects writes and leads only if no other member can");
         }
-        leadership.transferIfLeading();
     }
 }

@@ -6,6 +6,8 @@ import dev.muster.internal.v1.FetchDigestsResponse;
 import dev.muster.internal.v1.SetQuota;
 import dev.muster.internal.v1.Stamp;
 import dev.muster.server.config.ServerConfig;
+import dev.muster.server.leadership.Fitness;
+import dev.muster.server.leadership.StepDownReason;
 import dev.muster.server.memory.DefaultQuota;
 import dev.muster.server.memory.Heap;
 import dev.muster.server.memory.MemoryMonitor;
@@ -33,15 +35,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the health checks of a node periodically and connects them to the components that react. {@link #start} and
  * {@link #close} must not run concurrently.
  */
 public final class HealthMonitor implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
 
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final Duration STATE_COMPARISON_INTERVAL = Duration.ofSeconds(10);
@@ -104,9 +103,8 @@ public final class HealthMonitor implements AutoCloseable {
 
     private void scheduleChecks(DiskSpace space, String address) {
         Reactions reactions = new Reactions();
-        LeadershipTransfer leadership = new LeadershipTransfer(
-                () -> isLeader() && node.replica.members().size() > 1, this::transferLeadership, loop::nanos);
-        DiskSpaceMonitor diskSpace = new DiskSpaceMonitor(space, reactions, leadership);
+        DiskSpaceMonitor diskSpace = new DiskSpaceMonitor(
+                space, reactions, evidence -> node.replica.observe(StepDownReason.LOW_DISK_SPACE, evidence));
         DiskProbe diskProbe = new DiskProbe(node.folder.probeFile(), diskLoop::nanos);
         SelfProbe selfProbe = new SelfProbe(
                 List.of(
@@ -120,8 +118,8 @@ public final class HealthMonitor implements AutoCloseable {
                                         () -> SELF_CALL_INTERVAL)
                                 .provenBy(node.health::takeClientServed)),
                 reactions,
-                leadership);
-        SlowDiskPolicy slowDisk = new SlowDiskPolicy(diskProbe::latencyMillis, leadership, node.reports::add);
+                evidence -> node.replica.observe(StepDownReason.FAILED_SELF_CHECK, evidence));
+        SlowDiskCheck slowDisk = new SlowDiskCheck(diskProbe::latencyMillis, node.reports::add);
         StateComparison stateComparison = new StateComparison(node.folder.identity(), reactions, diskLoop);
         DefaultQuota quota = new DefaultQuota(this::propose, node.replica::enforceQuota, loop::nanos);
         Runnable checkMemory = () ->
@@ -138,17 +136,20 @@ public final class HealthMonitor implements AutoCloseable {
             peers.run();
             checkMemory.run();
             publishFindings();
-            slowDisk.check(isLeader(), peers.diskMillis());
+            node.replica.observe(StepDownReason.SLOW_DISK, slowDisk.check(isLeader(), peers.diskMillis()));
         });
     }
 
-    /** The fields of the status that {@link PeerMonitor} reads. */
+    /** The fields of the status that other members read. */
     private StatusResponse healthForPeers() {
+        Fitness fitness = node.replica.fitness();
         return StatusResponse.newBuilder()
                 .setNode(node.replica.node())
                 .setReady(node.health.notReady(node.replica).isEmpty())
                 .setGrey(node.health.degradedBecause())
                 .setDiskMillis(node.health.diskMillis())
+                .addAllLeaderFaults(fitness.faults())
+                .addAllRecentLeaderFaults(fitness.recentFaults())
                 .setAppliedIndex(node.replica.progress().appliedIndex())
                 .setHeapBytes(node.health.memory().heap().maxBytes())
                 .build();
@@ -182,14 +183,6 @@ public final class HealthMonitor implements AutoCloseable {
 
     private boolean isLeader() {
         return node.replica.leadership().leads();
-    }
-
-    private CompletableFuture<Void> transferLeadership(String target) {
-        return node.replica.transferLeadership(target).whenComplete((done, failure) -> {
-            if (failure != null) {
-                LOG.warn("leadership transfer failed: {}", failure.toString());
-            }
-        });
     }
 
     @Override

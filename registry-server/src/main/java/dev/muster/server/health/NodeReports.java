@@ -14,6 +14,9 @@ import dev.muster.server.task.OnDemandTimer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,6 +30,9 @@ public final class NodeReports {
     private static final Logger LOG = LoggerFactory.getLogger(NodeReports.class);
     private static final int MAX_PENDING = 100;
     private static final Duration SEND_INTERVAL = Duration.ofMillis(500);
+
+    /** A new leader refuses reports until its first command is applied. */
+    private static final Duration FLUSH_RETRY = Duration.ofMillis(20);
     /** Line breaks, other control characters and unpaired surrogates: the registry rejects a text that contains any. */
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\s\\p{C}\\p{Zl}\\p{Zp}]+");
 
@@ -78,6 +84,31 @@ public final class NodeReports {
         pending.add(report);
         loop.execute(deliveries::start);
         return report.delivered();
+    }
+
+    /** Sends the pending reports now, before a shutdown. Blocks until a leader has committed them, or for the limit. */
+    public void flush(Duration limit) {
+        long end = loop.nanos() + limit.toNanos();
+        try {
+            for (Report next = peek(); next != null && loop.nanos() - end < 0; next = peek()) {
+                loop.execute(this::sendNext);
+                awaitDelivery(next);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static void awaitDelivery(Report report) throws InterruptedException {
+        try {
+            report.delivered().get(FLUSH_RETRY.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.debug("a report is not delivered yet", e);
+        }
+    }
+
+    private synchronized @Nullable Report peek() {
+        return pending.peek();
     }
 
     static boolean isFault(String text) {

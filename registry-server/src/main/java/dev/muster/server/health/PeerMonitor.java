@@ -183,7 +183,7 @@ final class PeerMonitor {
                 .toList();
     }
 
-    /** The duration of a small write to disk in milliseconds, for each member that could lead, by node name. */
+    /** The duration of a small write to disk in milliseconds, for each member that serves, by node name. */
     Map<String, Integer> diskMillis() {
         return clientPorts.passing().stream()
                 .map(peer -> observations(peer).status)

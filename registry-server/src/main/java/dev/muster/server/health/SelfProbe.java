@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.health;
 
+import dev.muster.server.leadership.Evidence;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Checks that this node writes to its disk and answers requests. A running process with open ports may do neither. Such
  * a failure is a gray failure (Huang et al., "Gray Failure: The Achilles' Heel of Cloud-Scale Systems", 2017). The node
- * then reports itself as degraded and transfers leadership until the checks pass again. Confined to one thread.
+ * then reports itself as degraded and unfit to lead until the checks pass again. Confined to one thread.
  *
  * <p>The check has a file of its own, because an idle cluster writes nothing to its log. The node goes on voting and
  * does not end: a restart repairs no disk.
@@ -24,35 +26,33 @@ final class SelfProbe {
 
     private final List<HealthCheck> checks;
     private final Node node;
-    private final LeadershipTransfer leadership;
-    private boolean degraded;
+    private final Consumer<Optional<Evidence>> evidence;
+    private Optional<String> degraded = Optional.empty();
 
-    SelfProbe(List<HealthCheck> checks, Node node, LeadershipTransfer leadership) {
+    SelfProbe(List<HealthCheck> checks, Node node, Consumer<Optional<Evidence>> evidence) {
         this.checks = List.copyOf(checks);
         this.node = node;
-        this.leadership = leadership;
+        this.evidence = evidence;
     }
 
     /** Runs all checks once and reacts to the results. */
     void run() {
         checks.forEach(HealthCheck::run);
-        if (!degraded) {
+        if (degraded.isEmpty()) {
             checks.stream()
                     .filter(HealthCheck::isFailing)
                     .findFirst()
                     .ifPresent(failing -> becomeDegraded(failing.problem()));
         } else if (checks.stream().allMatch(HealthCheck::isStable)) {
-            degraded = false;
+            degraded = Optional.empty();
             node.setDegraded(Optional.empty());
             node.report("HOST_GREY is over: the node answers, and its disk writes");
         }
-        if (degraded) {
-            leadership.transferIfLeading();
-        }
+        evidence.accept(degraded.map(Evidence::of));
     }
 
     private void becomeDegraded(String problem) {
-        degraded = true;
+        degraded = Optional.of(problem);
         node.setDegraded(Optional.of(problem));
         node.report("HOST_GREY: " + problem + "; this node leads only if no other member can");
     }

@@ -5,6 +5,7 @@ import dev.muster.config.node.SettingParsers;
 import dev.muster.core.Rejection;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.NodeReport;
+import dev.muster.server.leadership.StepDownReason;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaException;
@@ -143,7 +144,7 @@ public final class MemberChanges {
             QuorumRule.check("remove " + node, target, answering);
             return node.equals(replica.node())
                     // The next leader removes this node. If a leader removed itself, writes would wait for an election.
-                    ? replica.transferLeadership("")
+                    ? replica.transferLeadership("", StepDownReason.REMOVAL)
                             .thenCompose(done -> CompletableFuture.failedFuture(ReplicaException.notLeader(
                                     node, replica.leadership().leaderAddress())))
                     : replica.changeMembers(members, target).thenRun(() -> report(node + " was removed"));

@@ -2,12 +2,12 @@
 package dev.muster.server.peer;
 
 import dev.muster.internal.v1.PortComplaint;
-import dev.muster.server.replica.Failures;
+import dev.muster.server.leadership.Evidence;
+import dev.muster.server.leadership.StepDownReason;
 import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaListener;
-import dev.muster.server.replica.YieldBackoff;
 import dev.muster.server.task.Platform;
 import java.time.Duration;
 import java.util.HashSet;
@@ -16,25 +16,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Lets a leader yield if the members that reach its client port are no majority. The successor is a member whose own
- * client port is known to answer. An overloaded leader stays, because its successor would get the same load.
+ * Detects that the members that reach the client port of a leader are no majority. Only a member whose own client port is
+ * known to answer can help. None can help an overloaded leader, because its successor would get the same load.
  *
  * <p>Thread-safe; the fields without {@code volatile} are confined to the ticks, which run only after a complaint.
  */
 public final class UnreachableLeader implements ReplicaListener {
-    private static final Logger LOG = LoggerFactory.getLogger(UnreachableLeader.class);
     private static final Duration TICK = Duration.ofMillis(100);
 
     /** Followers repeat their complaints much more often. */
     private static final Duration COMPLAINT_LASTS = Duration.ofSeconds(2);
 
-    /** The leader yields only for complaints that arrive when it has had this time to answer. */
+    /** Complaints can cause a transfer only if they arrive when the leader has had this time to answer. */
     private static final Duration TIME_TO_ANSWER = Duration.ofMillis(300);
 
     /** The same time after an overload. */
@@ -43,30 +39,23 @@ public final class UnreachableLeader implements ReplicaListener {
     /** The members that answer are counted once in so many ticks. */
     private static final int CENSUS_TICKS = 10;
 
-    /** A leader that has found no successor after so many ticks says so. */
-    private static final int REPORT_TICKS = 30;
-
     private record Received(PortComplaint complaint, long nanos) {}
 
     private final Replica replica;
     private final Platform platform;
-    private final Consumer<String> reports;
     private final ReachedMembers reached;
     private final LoadAwareTicks ticks;
-    private final YieldBackoff backoff = new YieldBackoff();
     private final Map<String, Received> complaints = new ConcurrentSkipListMap<>();
 
     private volatile List<Peer> answering = List.of();
     private volatile Optional<String> problem = Optional.empty();
     private long ticksOfComplaints;
-    private long ticksOfProblem;
     private long creditsFrom;
 
-    /** {@code reports} writes to the event log. The caller adds this object to the listeners of the replica. */
-    public UnreachableLeader(Replica replica, NodeConnector connector, Platform platform, Consumer<String> reports) {
+    /** The caller adds this object to the listeners of the replica. */
+    public UnreachableLeader(Replica replica, NodeConnector connector, Platform platform) {
         this.replica = replica;
         this.platform = platform;
-        this.reports = reports;
         this.reached = new ReachedMembers(replica, new PortProbes(connector));
         this.ticks = new LoadAwareTicks(platform, TICK, this::tick);
     }
@@ -96,7 +85,7 @@ public final class UnreachableLeader implements ReplicaListener {
         if (complaints.isEmpty() || !leadership.leads()) {
             problem = Optional.empty();
             ticksOfComplaints = 0;
-            ticksOfProblem = 0;
+            replica.observe(StepDownReason.UNREACHABLE_PORT, Optional.empty());
             return false;
         }
         if (ticksOfComplaints == 0) {
@@ -110,7 +99,7 @@ public final class UnreachableLeader implements ReplicaListener {
             var unused = replica.answeringMembers().thenAccept(members -> answering = members);
         }
         problem = lacksMajority(any -> true) ? Optional.of(describe(leadership, isOverloaded)) : Optional.empty();
-        problem.ifPresent(text -> yieldIfPossible(text, now));
+        replica.observe(StepDownReason.UNREACHABLE_PORT, problem.map(text -> evidence(text, now)));
         return true;
     }
 
@@ -124,26 +113,15 @@ public final class UnreachableLeader implements ReplicaListener {
         return reaching <= replica.members().size() / 2;
     }
 
-    private void yieldIfPossible(String text, long now) {
+    private Evidence evidence(String text, long now) {
         Set<String> reachable = new HashSet<>(reached.at(now));
         complaints.values().forEach(each -> reachable.addAll(each.complaint().getReachedList()));
-        Optional<String> successor =
-                complaints.keySet().stream().filter(reachable::contains).findFirst();
-        if (successor.isPresent() && lacksMajority(each -> each.nanos() - creditsFrom >= 0) && backoff.tryYield(now)) {
-            reports.accept("LEADER_YIELDS: " + text);
-            var unused = replica.transferLeadership(successor.get()).whenComplete((done, failure) -> {
-                if (failure != null) {
-                    LOG.warn(
-                            "leadership transfer failed: {}",
-                            Failures.unwrap(failure).toString());
-                }
-            });
-        } else if (++ticksOfProblem == REPORT_TICKS) {
-            reports.accept("LEADER_STALLED: " + text + "; the leader stays for now, because "
-                    + (successor.isEmpty()
-                            ? "no other client port answers either"
-                            : "it is overloaded or has yielded recently"));
+        List<String> successors =
+                complaints.keySet().stream().filter(reachable::contains).toList();
+        if (successors.isEmpty() || lacksMajority(each -> each.nanos() - creditsFrom >= 0)) {
+            return Evidence.of(text, successors, "no other client port answers either");
         }
+        return Evidence.of(text, List.of(), "it is overloaded");
     }
 
     private String describe(Leadership leadership, boolean isOverloaded) {

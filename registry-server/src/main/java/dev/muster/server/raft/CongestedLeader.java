@@ -1,83 +1,70 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft;
 
+import dev.muster.server.leadership.Evidence;
 import dev.muster.server.raft.CommitProgress.Follower;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Decides whether a leader yields because its links are so full that it cannot confirm reads and renewals in time. It
- * needs an offer of {@link BetterLinks}, and a leader that was elected during {@link Congestion} stays.
- * Confined to one thread.
+ * Detects that the links of a leader are so full that it cannot confirm reads and renewals in time. An election helps only after an offer of
+ * {@link BetterLinks}. Confined to one thread.
  */
 final class CongestedLeader {
-    /** After an election, the next one needs this time without congestion. */
+    /** {@link Congestion} that was present at the election counts as inherited until there has been none for this time. */
     static final Duration CALM = Duration.ofMinutes(10);
 
     private final String self;
     private final Duration limit;
     private final Congestion congestion;
     private final LongSupplier nanos;
-    private final Consumer<String> reports;
+
     private boolean isNewLeader = true;
-    private boolean hasReported;
-    private long staysUntil;
+    private long inheritedUntil;
 
     /** {@code limit} is the longest election timeout as it is configured. */
-    CongestedLeader(String self, Duration limit, Congestion congestion, LongSupplier nanos, Consumer<String> reports) {
+    CongestedLeader(String self, Duration limit, Congestion congestion, LongSupplier nanos) {
         this.self = self;
         this.limit = limit;
         this.congestion = congestion;
         this.nanos = nanos;
-        this.reports = reports;
-        this.staysUntil = nanos.getAsLong();
+        this.inheritedUntil = nanos.getAsLong();
     }
 
     /** Called in place of {@link #check} while this node does not lead. */
     void onFollowing() {
         isNewLeader = true;
-        hasReported = false;
     }
 
-    /** Returns whether the leader has to step down. See {@link QuorumContact#unconfirmedNanos}. */
-    boolean check(LongSupplier unconfirmedNanos, Supplier<List<Follower>> others) {
+    /** Returns evidence if the confirmations of the leader are late. See {@link QuorumContact#unconfirmedNanos}. */
+    Optional<Evidence> check(LongSupplier unconfirmedNanos, Supplier<List<Follower>> others) {
         long now = nanos.getAsLong();
-        boolean stays = isNewLeader || now - staysUntil < 0;
+        boolean isInherited = isNewLeader || now - inheritedUntil < 0;
         isNewLeader = false;
         if (!congestion.isPresent()) {
-            hasReported = false;
-            return false;
+            return Optional.empty();
         }
-        if (stays) {
-            staysUntil = now + CALM.toNanos();
+        if (isInherited) {
+            inheritedUntil = now + CALM.toNanos();
         }
         if (unconfirmedNanos.getAsLong() <= limit.toNanos()) {
-            return false;
+            return Optional.empty();
         }
-
         List<Follower> followers = others.get();
-        boolean yields = !stays
-                && congestion.betterLinks().areOffered()
-                && followers.stream().filter(Follower::answers).count() > (followers.size() + 1) / 2;
-        if (hasReported && !yields) {
-            return false;
-        }
-        hasReported = true;
-        if (yields) {
-            staysUntil = now + CALM.toNanos();
-        }
-        reports.accept(
-                yields
-                        ? "LEADER_YIELDS: " + describe(followers)
-                        : "LEADER_STALLED: " + describe(followers) + "; the leader stays for now, because "
-                                + (stays
-                                        ? "an election has not helped"
-                                        : "no majority of the others has better links"));
-        return yields;
+        List<String> answering = followers.stream()
+                .filter(Follower::answers)
+                .map(follower -> follower.peer().node())
+                .toList();
+        boolean electionHelps = congestion.betterLinks().areOffered() && answering.size() > (followers.size() + 1) / 2;
+        return Optional.of(Evidence.of(
+                        describe(followers),
+                        electionHelps ? answering : List.of(),
+                        "no majority of the others has better links")
+                .inherited(isInherited));
     }
 
     private String describe(List<Follower> followers) {

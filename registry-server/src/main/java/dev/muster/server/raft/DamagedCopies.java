@@ -21,9 +21,6 @@ import org.apache.ratis.server.protocol.TermIndex;
  * process ends instead. The next process never ends for the same entry, and neither does the only member of a cluster.
  */
 final class DamagedCopies {
-    /** A leader that has stepped down requests no votes for this many election timeouts. Its log may be the longest. */
-    private static final int ABSTENTION_TIMEOUTS = 3;
-
     /** What the leader does for a follower that needs the entry. */
     enum Remedy {
         WAIT,
@@ -37,10 +34,11 @@ final class DamagedCopies {
 
         boolean isOnlyMember();
 
-        void stepDown();
+        /** Steps down because of this problem, and leaves the next election to the others. */
+        void stepDown(String problem);
 
         /** Transfers the leadership to any member but this one. Completes when that has succeeded or failed. */
-        CompletableFuture<?> transferLeadershipExceptTo(RaftPeerId follower);
+        CompletableFuture<?> transferLeadershipExceptTo(RaftPeerId follower, String problem);
 
         /** Begins to write a snapshot that covers this applied entry. */
         void takeSnapshot(long index);
@@ -65,8 +63,6 @@ final class DamagedCopies {
     @GuardedBy("this")
     private long transfersUntil;
 
-    private volatile long abstainsUntil;
-
     DamagedCopies(
             Node node,
             EntryVerifier verifier,
@@ -80,7 +76,6 @@ final class DamagedCopies {
         this.nanos = nanos;
         this.reports = reports;
         this.fatal = fatal;
-        this.abstainsUntil = nanos.getAsLong();
     }
 
     /** The leader of this term cannot send the entry to the follower, because of this problem. */
@@ -93,11 +88,11 @@ final class DamagedCopies {
                     + "), and yields if another node can lead; check the memory and the disk of this host");
             transfersUntil = nanos.getAsLong() + timeouts.max().toNanos();
             if (isCommitted) {
-                transfer = node.transferLeadershipExceptTo(follower);
+                transfer = node.transferLeadershipExceptTo(follower, describe(entry));
             }
         } else if (isCommitted && transfer.isCompletedExceptionally() && isTimeForTransfers()) {
             // Ratis refuses a transfer until a new leader has committed its first entry.
-            transfer = node.transferLeadershipExceptTo(follower);
+            transfer = node.transferLeadershipExceptTo(follower, describe(entry));
         }
         return isCommitted ? replaceBySnapshot(entry.getIndex(), progress) : stepDownOrSend(term, entry);
     }
@@ -125,17 +120,14 @@ final class DamagedCopies {
     private Remedy stepDownOrSend(long term, TermIndex entry) {
         if (entry.getTerm() > steppedDownTerm || term == steppedDownTerm) {
             steppedDownTerm = term;
-            abstainsUntil =
-                    nanos.getAsLong() + ABSTENTION_TIMEOUTS * timeouts.max().toNanos();
-            node.stepDown();
+            node.stepDown(describe(entry));
             return Remedy.WAIT;
         }
         return endIfChangedInMemory(entry) ? Remedy.WAIT : Remedy.SEND_DAMAGED;
     }
 
-    /** Whether this node leaves the next election to the others. */
-    boolean abstains() {
-        return nanos.getAsLong() - abstainsUntil < 0;
+    private static String describe(TermIndex entry) {
+        return "the copy of log entry " + entry.getIndex() + " on this node is damaged";
     }
 
     /** A committed entry is unreadable. Reports that and runs {@code skip}, or ends the process. */

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads and verifies the entries that a leader sends to one follower. Confined to the sender thread. */
 final class EntryReader {
+    /** The maximum size of the entries in one append request. */
+    static final long MAX_BYTES = 2 * 1024 * 1024;
+
     private static final int MAX_ENTRIES = 4096;
 
     /** The first of the requested entries is damaged. */
@@ -40,7 +43,7 @@ final class EntryReader {
                     break;
                 }
                 bytes += entry.getSerializedSize();
-                if (bytes > RatisProperties.APPENDER_BYTES && !entries.isEmpty()) {
+                if (bytes > MAX_BYTES && !entries.isEmpty()) {
                     break;
                 }
                 entries.add(entry);

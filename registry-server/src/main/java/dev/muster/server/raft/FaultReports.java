@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports faults of the replica to the log of this node, and to the event log as soon as there is one. Thread-safe. */
+/** Passes the reports of the replica to the event log. Until there is one, it logs them and keeps them. Thread-safe. */
 final class FaultReports implements Consumer<String> {
     private static final Logger LOG = LoggerFactory.getLogger(FaultReports.class);
     private static final int MAX_PENDING = 20;
@@ -22,15 +22,23 @@ final class FaultReports implements Consumer<String> {
 
     @Override
     public synchronized void accept(String report) {
-        LOG.error("{}", report);
         if (eventLog != null) {
             eventLog.accept(report);
-        } else if (pending.size() < MAX_PENDING) {
+            return;
+        }
+        LOG.warn("{}", report);
+        if (pending.size() < MAX_PENDING) {
             pending.add(report);
         }
     }
 
-    /** Passes earlier and later reports to the receiver, which must not block. */
+    /** Also logs the report as an error. */
+    void error(String report) {
+        LOG.error("{}", report);
+        accept(report);
+    }
+
+    /** Passes earlier and later reports to the receiver, which logs them and must not block. */
     synchronized void sendTo(Consumer<String> receiver) {
         eventLog = receiver;
         pending.forEach(receiver);

@@ -15,10 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
-import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeer;
@@ -26,15 +22,12 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
-import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Changes the members of the Raft group, transfers leadership and starts elections. Thread-safe. */
+/** Changes the members of the Raft group, and ends the leadership of this node. Thread-safe. */
 final class GroupAdmin {
     private static final Logger LOG = LoggerFactory.getLogger(GroupAdmin.class);
 
@@ -43,7 +36,6 @@ final class GroupAdmin {
 
     private final RaftServer server;
     private final RaftServer.Division division;
-    private final String node;
     private final LeadershipTracker leadership;
     private final ReplicaListeners listeners;
     private final PeerAddresses addresses;
@@ -54,14 +46,12 @@ final class GroupAdmin {
     GroupAdmin(
             RaftServer server,
             RaftServer.Division division,
-            String node,
             LeadershipTracker leadership,
             ReplicaListeners listeners,
             PeerAddresses addresses,
             ElectionTimeouts timeouts) {
         this.server = server;
         this.division = division;
-        this.node = node;
         this.leadership = leadership;
         this.listeners = listeners;
         this.addresses = addresses;
@@ -111,7 +101,7 @@ final class GroupAdmin {
     }
 
     private static List<RaftPeer> raftPeers(List<Peer> peers) {
-        return peers.stream().map(GroupAdmin::raftPeer).toList();
+        return peers.stream().map(PeerAddresses::raftPeer).toList();
     }
 
     /** An administrative request to Ratis. */
@@ -134,127 +124,22 @@ final class GroupAdmin {
         });
     }
 
-    /**
-     * Transfers leadership to the named member, or to any other member if the name is empty. Completes when this node
-     * knows the new leader.
-     */
-    CompletableFuture<Void> transferLeadership(String target) {
+    /** Transfers leadership to the first of these members that takes it. Completes when this node knows the new leader. */
+    CompletableFuture<Void> transferTo(List<String> successors) {
         if (!leadership.current().leads()) {
             return CompletableFuture.failedFuture(leadership.notLeaderError());
         }
-        List<Peer> others = othersAfter(node, members()).stream()
-                .filter(peer -> target.isEmpty() || peer.node().equals(target))
+        List<Peer> members = members();
+        List<Peer> candidates = successors.stream()
+                .flatMap(name -> members.stream().filter(peer -> peer.node().equals(name)))
                 .toList();
-        if (others.isEmpty()) {
-            return target.equals(node)
-                    ? CompletableFuture.completedFuture(null)
-                    : CompletableFuture.failedFuture(ReplicaException.of(
-                            Reason.REASON_INVALID,
-                            "node: " + target + " (expected: another member, one of "
-                                    + members().stream().map(Peer::node).toList() + ")"));
+        if (candidates.isEmpty()) {
+            return CompletableFuture.failedFuture(
+                    ReplicaException.of(Reason.REASON_UNAVAILABLE, "the members have changed: " + successors));
         }
-        return transferToOneOf(others);
-    }
-
-    /** Transfers leadership to any other member but this one. Does nothing if there is none. */
-    CompletableFuture<Void> transferLeadershipExceptTo(RaftPeerId excluded) {
-        List<Peer> others = othersAfter(node, members()).stream()
-                .filter(peer -> !raftPeer(peer).getId().equals(excluded))
-                .toList();
-        return others.isEmpty() ? CompletableFuture.completedFuture(null) : transferToOneOf(others);
-    }
-
-    private CompletableFuture<Void> transferToOneOf(List<Peer> others) {
         long timeout = Math.max(TRANSFER_TIMEOUT_MILLIS, timeouts.max().toMillis() * 2);
-        return tryEach(others, peer -> transfer(raftPeer(peer).getId(), timeout))
+        return tryEach(candidates, peer -> transfer(PeerAddresses.raftPeer(peer).getId(), timeout))
                 .thenComposeAsync(done -> awaitOtherLeader());
-    }
-
-    /**
-     * All other members, ordered by name and starting after this node. Repeated transfers therefore reach every member
-     * instead of going back to the previous leader.
-     */
-    static List<Peer> othersAfter(String node, List<Peer> members) {
-        return members.stream()
-                .filter(peer -> !peer.node().equals(node))
-                .sorted(Comparator.comparing((Peer peer) -> peer.node().compareTo(node) < 0)
-                        .thenComparing(Peer::node))
-                .toList();
-    }
-
-    /**
-     * Starts an election because the leader of this term is gone. Does nothing if the last log entry of this node is
-     * not of this term. Sends the same request to the local Ratis server as a leader does in a leadership transfer.
-     */
-    void startElection(Leadership ended, String why) {
-        DivisionInfo info = division.getInfo();
-        TermIndex last = division.getRaftLog().getLastEntryTermIndex();
-        RaftPeerId leader = info.getLeaderId();
-        if (info.getCurrentTerm() != ended.term() || leader == null || last == null || last.getTerm() != ended.term()) {
-            return;
-        }
-        if (info.isFollower() && ((PeerRpc) server.getServerRpc()).turns().tryToStand(last)) {
-            LOG.info("the leader {} {}; this node starts an election", ended.leader(), why);
-            startElection(leader, last);
-        }
-    }
-
-    /** Starts an election if this node is in the term 0, in which no log has entries. */
-    void startFirstElection() {
-        if (division.getInfo().getCurrentTerm() == 0) {
-            startElection(server.getId(), TermIndex.valueOf(0, 0));
-        }
-    }
-
-    private void startElection(RaftPeerId leader, TermIndex last) {
-        try {
-            server.startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
-                    .setServerRequest(header(leader, server.getId()))
-                    .setLeaderLastEntry(last.toProto())
-                    .build());
-        } catch (IOException e) {
-            LOG.warn("starting an election failed; the election timeouts apply: {}", e.toString());
-        }
-    }
-
-    /**
-     * Compares the log of another member with the log of this node: positive if the other one is longer, negative if it
-     * is shorter, 0 if they are equal or the member does not answer.
-     *
-     * <p>Sends a pre-vote request, because its reply contains the last log entry. The request does not contain a last
-     * entry of the candidate, so the member refuses the vote. A granted vote would restart its election timeout.
-     */
-    int compareLog(Peer other) {
-        TermIndex last = division.getRaftLog().getLastEntryTermIndex();
-        if (last == null) {
-            return 0;
-        }
-        try {
-            RequestVoteReplyProto reply = server.getServerRpc()
-                    .requestVote(RequestVoteRequestProto.newBuilder()
-                            .setServerRequest(
-                                    header(server.getId(), raftPeer(other).getId()))
-                            .setCandidateTerm(last.getTerm() + 1)
-                            .setPreVote(true)
-                            .build());
-            return TermIndex.valueOf(reply.getLastEntry()).compareTo(last);
-        } catch (IOException noAnswer) {
-            return 0;
-        }
-    }
-
-    /** Whether the request was sent by {@link #compareLog} and does not belong to an election. */
-    static boolean isLogComparison(RequestVoteRequestProto request) {
-        return request.getPreVote() && !request.hasCandidateLastEntry();
-    }
-
-    private RaftRpcRequestProto.Builder header(RaftPeerId from, RaftPeerId to) {
-        return RaftRpcRequestProto.newBuilder()
-                .setRequestorId(from.toByteString())
-                .setReplyId(to.toByteString())
-                .setRaftGroupId(
-                        ProtoUtils.toRaftGroupIdProtoBuilder(division.getGroup().getGroupId()))
-                .setCallId(callIds.incrementAndGet());
     }
 
     /** Gives up leadership without a designated successor. */
@@ -315,13 +200,5 @@ final class GroupAdmin {
         if (!reply.isSuccess()) {
             throw ReplicaException.of(Reason.REASON_UNAVAILABLE, String.valueOf(reply.getException()));
         }
-    }
-
-    static RaftPeer raftPeer(Peer peer) {
-        return RaftPeer.newBuilder()
-                .setId(peer.node() + "-" + peer.storageId())
-                .setAddress(peer.raftAddress())
-                .setClientAddress(peer.clientAddress())
-                .build();
     }
 }

@@ -45,6 +45,9 @@ final class MemberPings implements AutoCloseable {
     /** A timeout discards connections, and new TLS handshakes would add to the congestion. */
     private static final Duration CONGESTION_TIMEOUT = Duration.ofSeconds(8);
 
+    /** The answer to a ping that was sent at this monotonic time. */
+    record Answer(long sent, PingReply reply) {}
+
     @GuardedBy("this")
     private long runs;
 
@@ -60,6 +63,7 @@ final class MemberPings implements AutoCloseable {
     private volatile List<String> reached = List.of();
     private final Supplier<List<Peer>> others;
     private final Map<Peer, CompletableFuture<PingReply>> newest = new ConcurrentHashMap<>();
+    private final Map<Peer, Answer> answers = new ConcurrentHashMap<>();
 
     MemberPings(PeerConnector connector, Supplier<List<Peer>> others) {
         this.ports = new RaftPortPinger(connector);
@@ -72,6 +76,7 @@ final class MemberPings implements AutoCloseable {
     synchronized void run() {
         List<Peer> members = others.get();
         newest.keySet().retainAll(members);
+        answers.keySet().retainAll(members);
         runs++;
         reached = newest.entrySet().stream()
                 .filter(ping -> wasAnswered(ping.getValue()))
@@ -86,9 +91,20 @@ final class MemberPings implements AutoCloseable {
                 if (last != null && !last.isDone()) {
                     return last;
                 }
-                return connects ? connectAndPing(peer) : ports.ping(peer.raftAddress());
+                return remember(
+                        peer, System.nanoTime(), connects ? connectAndPing(peer) : ports.ping(peer.raftAddress()));
             });
         }
+    }
+
+    private CompletableFuture<PingReply> remember(Peer member, long sent, CompletableFuture<PingReply> ping) {
+        var unused = ping.thenAccept(reply -> answers.put(member, new Answer(sent, reply)));
+        return ping;
+    }
+
+    /** The last answer of this member, however old. */
+    Optional<Answer> lastAnswer(Peer member) {
+        return Optional.ofNullable(answers.get(member));
     }
 
     private static boolean wasAnswered(CompletableFuture<PingReply> ping) {
@@ -133,6 +149,11 @@ final class MemberPings implements AutoCloseable {
         } catch (InvalidProtocolBufferException damaged) {
             return Optional.empty();
         }
+    }
+
+    /** The request may be lost. */
+    void askToAbstain(Peer member) {
+        var unused = ports.ask(member.raftAddress(), PingTopic.ABSTAIN, new byte[0], CONGESTION_TIMEOUT);
     }
 
     void tellOfCongestion() {

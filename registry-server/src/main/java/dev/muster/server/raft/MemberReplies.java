@@ -50,6 +50,11 @@ final class MemberReplies {
                 .toList();
     }
 
+    /** The last entry that the member has confirmed to this leader. */
+    long matchIndex(Peer member) {
+        return contact.matchIndex(idOf(member));
+    }
+
     /**
      * The number of log entries that each other member has not confirmed to this leader; 0 on other nodes.
      *
@@ -90,6 +95,6 @@ final class MemberReplies {
     }
 
     private static RaftPeerId idOf(Peer peer) {
-        return GroupAdmin.raftPeer(peer).getId();
+        return PeerAddresses.raftPeer(peer).getId();
     }
 }

@@ -30,4 +30,12 @@ final class PeerAddresses {
                 configuredPeer == null ? member.getAddress() : configuredPeer.raftAddress(),
                 configuredPeer == null ? member.getClientAddress() : configuredPeer.clientAddress());
     }
+
+    static RaftPeer raftPeer(Peer peer) {
+        return RaftPeer.newBuilder()
+                .setId(peer.node() + "-" + peer.storageId())
+                .setAddress(peer.raftAddress())
+                .setClientAddress(peer.clientAddress())
+                .build();
+    }
 }

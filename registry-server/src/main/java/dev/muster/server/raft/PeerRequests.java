@@ -80,10 +80,10 @@ final class PeerRequests implements PeerServer.Handler {
             case REQUEST_VOTE -> {
                 var request = frame.message(RequestVoteRequestProto.parser());
                 checkRecipient(request.getServerRequest());
-                if (GroupAdmin.isLogComparison(request)) {
+                if (Candidacy.isLogComparison(request)) {
                     turns.onLogComparison(request.getCandidateTerm() - 1);
                 }
-                var reply = request.getPreVote() && !GroupAdmin.isLogComparison(request)
+                var reply = request.getPreVote() && !Candidacy.isLogComparison(request)
                         ? turns.answerPreVote(request, () -> server.requestVote(request))
                         : server.requestVote(request);
                 votes.persist();

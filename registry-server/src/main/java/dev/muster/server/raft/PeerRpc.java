@@ -14,6 +14,7 @@ import java.net.SocketTimeoutException;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -43,8 +44,7 @@ final class PeerRpc implements RaftServerRpc {
     private final PeerLinkFactory links;
     private final VoteStore votes;
     private final FailoverTimings failoverTimings;
-    private final DamagedCopies damagedCopies;
-    private final CommitProgress commits;
+    private final BooleanSupplier abstains;
     private final ElectionTurns turns;
     private final ElectionTimeouts timeouts;
     private final PeerServer server;
@@ -55,8 +55,7 @@ final class PeerRpc implements RaftServerRpc {
         this.links = parts.links();
         this.votes = parts.votes();
         this.failoverTimings = parts.failoverTimings();
-        this.damagedCopies = parts.damagedCopies();
-        this.commits = parts.commits();
+        this.abstains = parts.abstains();
         this.turns = parts.turns();
         this.timeouts = parts.timeouts();
         this.server = new PeerServer(
@@ -83,10 +82,6 @@ final class PeerRpc implements RaftServerRpc {
         server.start();
     }
 
-    ElectionTurns turns() {
-        return turns;
-    }
-
     PeerServer port() {
         return server;
     }
@@ -108,9 +103,9 @@ final class PeerRpc implements RaftServerRpc {
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
         votes.persist();
-        if (!GroupAdmin.isLogComparison(request)) {
-            if (damagedCopies.abstains() || commits.abstains()) {
-                throw new IOException("this node has yielded, and leaves the election to the others");
+        if (!Candidacy.isLogComparison(request)) {
+            if (abstains.getAsBoolean()) {
+                throw new IOException("this node leaves the election to the others");
             }
             if (request.getPreVote() && timeouts.awaitsSlowLeader(failoverTimings.silenceNanos())) {
                 throw new IOException("this node still waits for its leader, whose messages arrive slowly");

@@ -4,6 +4,7 @@ package dev.muster.server.raft;
 import dev.muster.server.raft.preflight.VoteStore;
 import java.net.InetSocketAddress;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
@@ -38,7 +39,8 @@ public final class PeerRpcType implements RpcType {
             LogDivergence divergence,
             EntryVerifier verifier,
             DamagedCopies damagedCopies,
-            CommitProgress commits) {}
+            CommitProgress commits,
+            BooleanSupplier abstains) {}
 
     static Parameters parameters(Components components) {
         Parameters parameters = new Parameters();

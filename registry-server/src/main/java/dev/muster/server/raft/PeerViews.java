@@ -27,7 +27,16 @@ record PeerViews(
         implements SilentLeader.Peers {
 
     /** Answers the pings of the others from now on, and passes their complaints and notices to the listener. */
-    void serve(SilentLeader silence, Congestion congestion, ElectionTurns turns, ReplicaListener listener) {
+    void serve(
+            SilentLeader silence,
+            Congestion congestion,
+            ElectionTurns turns,
+            Runnable abstain,
+            ReplicaListener listener) {
+        port.answerPings(PingTopic.ABSTAIN, content -> {
+            abstain.run();
+            return new byte[0];
+        });
         port.answerPings(PingTopic.TURN, content -> {
             boolean isGranted = content.length == Long.BYTES
                     && division.getInfo().getCurrentTerm() <= Longs.fromByteArray(content)

@@ -24,6 +24,9 @@ public record RaftGroupConfig(
         List<Peer> founders,
         List<Peer> configuredPeers,
         Genesis genesis) {
+    /** The name of the only Raft group, as log entries, snapshots and resume tokens contain it. */
+    public static final String GROUP = "registry";
+
     public RaftGroupConfig {
         founders = List.copyOf(founders);
         configuredPeers = List.copyOf(configuredPeers);

@@ -15,10 +15,7 @@ import org.apache.ratis.util.TimeDuration;
  * explicitly, even to their current default. Stateless.
  */
 final class RatisProperties {
-    /** The maximum size of the entries in one append request. */
-    static final long APPENDER_BYTES = 2 * 1024 * 1024;
-
-    private static final SizeInBytes WRITE_BUFFER = SizeInBytes.valueOf(APPENDER_BYTES + 64 * 1024);
+    private static final SizeInBytes WRITE_BUFFER = SizeInBytes.valueOf(EntryReader.MAX_BYTES + 64 * 1024);
 
     private RatisProperties() {}
 
@@ -46,7 +43,7 @@ final class RatisProperties {
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 0);
         RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("4MB"));
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, WRITE_BUFFER);
-        RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(APPENDER_BYTES));
+        RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(EntryReader.MAX_BYTES));
         // A follower that is down must not prevent purging. It receives a snapshot if it was away for long.
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);

@@ -83,7 +83,7 @@ public final class Recovery {
                             recovery.damage.add(file + " is damaged and was skipped: " + why.getMessage()));
             if (snapshot != null) {
                 recovery.state = snapshot.state();
-                recovery.position = RegistryStateMachine.positionOf(snapshot);
+                recovery.position = SnapshotStore.lastEntryOf(snapshot);
             }
             long committedIndex = Math.max(durableMark, recovery.position.getIndex());
             long highestIndex = committedIndex;
@@ -159,7 +159,7 @@ public final class Recovery {
         try {
             List<Command> commands = EntryCodec.decode(
                     clusterId,
-                    RaftReplica.GROUP,
+                    RaftGroupConfig.GROUP,
                     entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
             if (commands.stream()
                     .anyMatch(command -> command.getRaiseFeatureLevel().getLevel() > Limits.FEATURE_LEVEL)) {

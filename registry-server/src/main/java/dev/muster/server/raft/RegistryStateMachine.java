@@ -134,11 +134,7 @@ final class RegistryStateMachine extends BaseStateMachine {
 
     /** The position of the newest state in the log. */
     TermIndex position() {
-        return positionOf(located);
-    }
-
-    static TermIndex positionOf(LocatedState located) {
-        return TermIndex.valueOf(located.term(), located.index());
+        return SnapshotStore.lastEntryOf(located);
     }
 
     /** The recorded state hashes and the hash of the current state, by ascending log index. */
@@ -187,7 +183,7 @@ final class RegistryStateMachine extends BaseStateMachine {
     private void restore(LocatedState restored) {
         hashHistory.clear();
         located = restored;
-        setLastAppliedTermIndex(positionOf(restored));
+        setLastAppliedTermIndex(SnapshotStore.lastEntryOf(restored));
     }
 
     @Override

@@ -2,25 +2,22 @@
 package dev.muster.server.raft;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reacts to two faults that Ratis does not handle reliably: a leader without a majority, and a Raft group that closed
  * without a request. Confined to the thread of the {@link BackgroundTasks}.
  */
 final class ReplicaWatchdog {
-    private static final Logger LOG = LoggerFactory.getLogger(ReplicaWatchdog.class);
-
     /** Longer than any timeout. */
     private static final long NO_LEADER = TimeUnit.HOURS.toNanos(1);
 
     private final RaftServer.Division division;
     private final QuorumContact quorumContact;
-    private final Runnable stepDown;
+    private final Consumer<String> stepDown;
     private final BackgroundTasks tasks;
     private final FailoverTimings failoverTimings;
     private final ElectionTimeouts timeouts;
@@ -31,7 +28,7 @@ final class ReplicaWatchdog {
     ReplicaWatchdog(
             RaftServer.Division division,
             QuorumContact quorumContact,
-            Runnable stepDown,
+            Consumer<String> stepDown,
             BackgroundTasks tasks,
             FailoverTimings failoverTimings,
             ElectionTimeouts timeouts,
@@ -76,10 +73,7 @@ final class ReplicaWatchdog {
     private void checkQuorum(long silenceNanos) {
         quorumContact.retryRound();
         if (silenceNanos > timeouts.max().toNanos()) {
-            LOG.warn(
-                    "no majority has answered for {} ms; this node steps down as leader",
-                    timeouts.max().toMillis());
-            stepDown.run();
+            stepDown.accept("no majority has answered for " + timeouts.max().toMillis() + " ms");
         }
     }
 

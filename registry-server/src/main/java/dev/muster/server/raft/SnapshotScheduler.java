@@ -54,7 +54,7 @@ final class SnapshotScheduler implements AutoCloseable {
         this.log = log;
         this.trigger =
                 new SnapshotTrigger(options, phase, System::nanoTime, snapshots::latestIndex, snapshots::latestBytes);
-        this.writer = new SnapshotWriter(RaftReplica.GROUP, stateMachine::located, snapshots, this::purge, metrics);
+        this.writer = new SnapshotWriter(RaftGroupConfig.GROUP, stateMachine::located, snapshots, this::purge, metrics);
     }
 
     /** Writes a snapshot, or joins the one that is being written. */

@@ -73,7 +73,7 @@ final class SnapshotStore implements StateMachineStorage {
             Files.move(file, file.resolveSibling(file.getFileName() + ".damaged"));
         });
         if (newest != null) {
-            TermIndex position = RegistryStateMachine.positionOf(newest);
+            TermIndex position = lastEntryOf(newest);
             latest = info(moveIntoPlace(name(position)), position);
             LOG.info("loaded the snapshot of index {}", position.getIndex());
         }
@@ -314,5 +314,10 @@ final class SnapshotStore implements StateMachineStorage {
     @Override
     public File getTmpDir() {
         return tmp.toAbsolutePath().toFile();
+    }
+
+    /** The position of the last log entry that the state contains. */
+    static TermIndex lastEntryOf(LocatedState located) {
+        return TermIndex.valueOf(located.term(), located.index());
     }
 }

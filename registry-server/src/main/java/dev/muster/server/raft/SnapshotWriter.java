@@ -68,7 +68,7 @@ final class SnapshotWriter implements AutoCloseable {
 
     private SnapshotTaken writeNow() {
         LocatedState captured = located.get();
-        TermIndex position = RegistryStateMachine.positionOf(captured);
+        TermIndex position = SnapshotStore.lastEntryOf(captured);
         Path draft = store.draft(position);
         try {
             long bytes = writeDraft(captured, draft);

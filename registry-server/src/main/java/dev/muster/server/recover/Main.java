@@ -6,7 +6,7 @@ import dev.muster.files.DurableFile;
 import dev.muster.files.OutputDraft;
 import dev.muster.server.Logging;
 import dev.muster.server.config.ExitCode;
-import dev.muster.server.raft.RaftReplica;
+import dev.muster.server.raft.RaftGroupConfig;
 import dev.muster.server.raft.Recovery;
 import dev.muster.server.storage.DataFolder;
 import dev.muster.server.storage.Identity;
@@ -114,7 +114,7 @@ public final class Main {
     private static void write(Recovery.RecoveredState recovered, OutputDraft draft) throws IOException {
         SnapshotCodec.write(
                 recovered.state(),
-                new SnapshotCodec.Position(RaftReplica.GROUP, recovered.term(), recovered.index()),
+                new SnapshotCodec.Position(RaftGroupConfig.GROUP, recovered.term(), recovered.index()),
                 draft.out());
         try (InputStream in = new BufferedInputStream(draft.written(), BUFFER_BYTES)) {
             SnapshotCodec.verify(recovered.state(), SnapshotCodec.read(in).state());

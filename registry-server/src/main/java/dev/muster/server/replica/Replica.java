@@ -7,6 +7,9 @@ import dev.muster.core.validation.Validation;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.PortComplaint;
 import dev.muster.internal.v1.RestartNotice;
+import dev.muster.server.leadership.Evidence;
+import dev.muster.server.leadership.Fitness;
+import dev.muster.server.leadership.StepDownReason;
 import dev.muster.v1.Result;
 import java.util.List;
 import java.util.Optional;
@@ -123,10 +126,26 @@ public interface Replica extends AutoCloseable {
     CompletableFuture<Void> changeMembers(List<Peer> expected, List<Peer> target);
 
     /**
-     * Transfers leadership to the named node, or to any other node if the name is empty. Completes when that node
+     * Transfers leadership to the named node, or to the fittest other node if the name is empty. Completes when that node
      * leads.
      */
-    CompletableFuture<Void> transferLeadership(String node);
+    CompletableFuture<Void> transferLeadership(String node, StepDownReason reason);
+
+    /** Transfers leadership because an operator asks for it. */
+    default CompletableFuture<Void> transferLeadership(String node) {
+        return transferLeadership(node, StepDownReason.OPERATOR);
+    }
+
+    /**
+     * Takes the newest result of a detector, which is empty if this node does not have the fault. A leader may step down then. A replica
+     * without other members does nothing.
+     */
+    default void observe(StepDownReason fault, Optional<Evidence> evidence) {}
+
+    /** Whether this node is fit to lead, and why not. */
+    default Fitness fitness() {
+        return Fitness.FIT;
+    }
 
     /**
      * Passes the complaint to the listeners of the other members, without their client ports. The message may be lost. A

@@ -8,6 +8,7 @@ import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Genesis;
 import dev.muster.internal.v1.Stamp;
 import dev.muster.internal.v1.TermStarted;
+import dev.muster.server.leadership.StepDownReason;
 import dev.muster.v1.Reason;
 import dev.muster.v1.Result;
 import java.util.List;
@@ -180,7 +181,7 @@ public final class SingleReplica implements Replica {
     }
 
     @Override
-    public CompletableFuture<Void> transferLeadership(String node) {
+    public CompletableFuture<Void> transferLeadership(String node, StepDownReason reason) {
         return CompletableFuture.failedFuture(unsupported("has no other member that could lead"));
     }
 

@@ -3,13 +3,12 @@ package dev.muster.server.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.server.leadership.Evidence;
 import dev.muster.server.storage.DiskSpace;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 final class DiskSpaceMonitorTest {
@@ -17,9 +16,7 @@ final class DiskSpaceMonitorTest {
 
     private final List<String> done = new ArrayList<>();
     private long free = RESERVE;
-    private long nanos;
-    private boolean isLeader;
-    private CompletableFuture<Void> transferResult = CompletableFuture.completedFuture(null);
+    private Optional<Evidence> evidence = Optional.empty();
     private final DiskSpaceMonitor monitor = new DiskSpaceMonitor(
             new DiskSpace(Path.of("/data"), RESERVE, () -> free),
             new DiskSpaceMonitor.Node() {
@@ -38,7 +35,7 @@ final class DiskSpaceMonitorTest {
                     done.add("end");
                 }
             },
-            new LeadershipTransfer(() -> isLeader, target -> transfer(), () -> nanos));
+            newest -> evidence = newest);
 
     @Test
     void nothingIsDoneWhileThereIsRoom() {
@@ -62,36 +59,16 @@ final class DiskSpaceMonitorTest {
     }
 
     @Test
-    void leadershipIsHandedOverAlsoWhenItComesLater() {
+    void nodeIsUnfitToLeadAsLongAsItRefusesWrites() {
         free = RESERVE - 1;
         monitor.check();
-        isLeader = true;
+        assertThat(evidence.orElseThrow().description()).contains("disk.reserve");
+        free = RESERVE;
         monitor.check();
-        assertThat(done).containsExactly("reject writes", "report", "transfer");
-    }
-
-    @Test
-    void leadershipDoesNotGoRoundAndRoundWhenAllDisksAreLow() {
-        free = RESERVE - 1;
-        isLeader = true;
+        assertThat(evidence).isPresent();
+        free = RESERVE + RESERVE / 8;
         monitor.check();
-        nanos += Duration.ofSeconds(59).toNanos();
-        monitor.check();
-        assertThat(done).containsOnlyOnce("transfer");
-        nanos += Duration.ofSeconds(2).toNanos();
-        monitor.check();
-        assertThat(done).endsWith("transfer");
-    }
-
-    @Test
-    void handOverThatFailsIsTriedAgainSoon() {
-        free = RESERVE - 1;
-        isLeader = true;
-        transferResult = CompletableFuture.failedFuture(new IllegalStateException("no follower has caught up"));
-        monitor.check();
-        nanos += Duration.ofSeconds(6).toNanos();
-        monitor.check();
-        assertThat(done).containsExactly("reject writes", "report", "transfer", "transfer");
+        assertThat(evidence).isEmpty();
     }
 
     @Test
@@ -99,10 +76,5 @@ final class DiskSpaceMonitorTest {
         free = RESERVE / 4 - 1;
         monitor.check();
         assertThat(done).containsExactly("end");
-    }
-
-    private CompletableFuture<Void> transfer() {
-        done.add("transfer");
-        return transferResult;
     }
 }

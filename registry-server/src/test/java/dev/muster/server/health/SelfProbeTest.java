@@ -3,6 +3,7 @@ package dev.muster.server.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.server.leadership.Evidence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +14,7 @@ final class SelfProbeTest {
     private final List<String> done = new ArrayList<>();
     private CompletableFuture<Void> disk = CompletableFuture.completedFuture(null);
     private CompletableFuture<Void> port = CompletableFuture.completedFuture(null);
-    private boolean isLeader;
+    private Optional<Evidence> evidence = Optional.empty();
     private final SelfProbe probe = new SelfProbe(
             List.of(
                     new HealthCheck("the disk hangs", () -> disk),
@@ -29,7 +30,7 @@ final class SelfProbeTest {
                     done.add("report");
                 }
             },
-            new LeadershipTransfer(() -> isLeader, target -> transfer(), () -> 0));
+            newest -> evidence = newest);
 
     @Test
     void nodeThatIsWellIsLeftAlone() {
@@ -38,23 +39,20 @@ final class SelfProbeTest {
     }
 
     @Test
-    void nodeWhoseDiskHangsStandsAsideAndHandsLeadershipOver() {
-        isLeader = true;
+    void nodeWhoseDiskHangsIsDegradedAndUnfitToLead() {
         disk = new CompletableFuture<>();
         run(HealthCheck.THRESHOLD);
         assertThat(done).as("the first run only starts the attempts").isEmpty();
         run(10);
-        assertThat(done).containsExactly("grey: the disk hangs for 5 s", "report", "transfer");
+        assertThat(done).containsExactly("grey: the disk hangs for 5 s", "report");
+        assertThat(evidence).contains(Evidence.of("the disk hangs for 5 s"));
     }
 
     @Test
-    void leadershipThatComesLaterIsHandedOver() {
+    void nodeWhosePortRefusesIsDegraded() {
         port = CompletableFuture.failedFuture(new IllegalStateException("refused"));
         run(HealthCheck.THRESHOLD + 1);
         assertThat(done).containsExactly("grey: the port does not answer for 5 s: refused", "report");
-        isLeader = true;
-        run(1);
-        assertThat(done).endsWith("transfer");
     }
 
     @Test
@@ -66,6 +64,7 @@ final class SelfProbeTest {
         assertThat(done).hasSize(2);
         run(1);
         assertThat(done).endsWith("not grey", "report");
+        assertThat(evidence).isEmpty();
     }
 
     @Test
@@ -100,10 +99,5 @@ final class SelfProbeTest {
         for (int i = 0; i < times; i++) {
             probe.run();
         }
-    }
-
-    private CompletableFuture<Void> transfer() {
-        done.add("transfer");
-        return CompletableFuture.completedFuture(null);
     }
 }

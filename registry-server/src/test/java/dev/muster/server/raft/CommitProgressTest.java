@@ -4,9 +4,9 @@ package dev.muster.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.internal.v1.PeerView;
+import dev.muster.server.leadership.Evidence;
 import dev.muster.server.replica.Peer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -17,75 +17,53 @@ final class CommitProgressTest {
 
     private long nanos;
     private boolean thirdAnswers = true;
-    private final List<String> reports = new ArrayList<>();
     private final CommitProgress progress = new CommitProgress(
-            "n1",
-            new ElectionTimeouts(Duration.ofMillis(500), Duration.ofSeconds(1), () -> nanos),
-            () -> nanos,
-            reports::add);
+            "n1", new ElectionTimeouts(Duration.ofMillis(500), Duration.ofSeconds(1), () -> nanos), () -> nanos);
 
     @Test
-    void aLeaderWhoseEntriesReachNobodyYieldsAndCanLeadAgain() {
+    void entriesThatReachNobodyAreEvidence() {
         stall(N2, "n1", "n3");
         stall(N3, "n1", "n2");
 
-        assertThat(yieldsWithin(2)).isOne();
-        assertThat(reports)
-                .singleElement()
-                .asString()
-                .startsWith("LEADER_YIELDS")
-                .contains("n2 at host2:7441 and n3 at host3:7441", "MTU");
-        assertThat(progress.abstains()).isTrue();
-        nanos += Duration.ofSeconds(CommitProgress.ABSTENTION_TIMEOUTS).toNanos();
-        assertThat(progress.abstains()).isFalse();
+        Evidence evidence = evidenceAfter(2).orElseThrow();
+        assertThat(evidence.description()).contains("n2 at host2:7441 and n3 at host3:7441", "MTU");
+        assertThat(evidence.successors()).contains(List.of("n2", "n3"));
     }
 
     @Test
-    void aLastingFaultCausesNoSeriesOfElections() {
-        stall(N2, "n1", "n3");
-        stall(N3, "n1", "n2");
-
-        assertThat(yieldsWithin(1_000)).isEqualTo(8);
-        assertThat(yieldsWithin(3_600)).isEqualTo(6);
-    }
-
-    @Test
-    void aLeaderStaysAndSaysWhyIfNoOtherCouldBeElected() {
+    void followerWithoutAMajorityIsNoSuccessor() {
         stall(N2, "n1");
         thirdAnswers = false;
 
-        assertThat(yieldsWithin(60)).isZero();
+        Evidence evidence = evidenceAfter(60).orElseThrow();
+        assertThat(evidence.successors()).contains(List.of());
+        assertThat(evidence.objection()).endsWith("form no majority");
         assertThat(progress.stall().problem().orElseThrow()).contains("cannot commit", "n2 at host2:7441");
-        assertThat(reports)
-                .singleElement()
-                .asString()
-                .startsWith("LEADER_STALLED")
-                .endsWith("form no majority");
     }
 
     @Test
     void oneSlowFollowerIsEnough() {
         stall(N2, "n1", "n3");
 
-        assertThat(yieldsWithin(61)).isZero();
+        assertThat(evidenceAfter(61)).isEmpty();
         assertThat(progress.stall()).isEqualTo(new CommitStall(Duration.ofMinutes(1), List.of(N2), Optional.empty()));
     }
 
     private void stall(Peer follower, String... reached) {
-        EntryFlow flow = progress.newFlow(GroupAdmin.raftPeer(follower).getId());
+        EntryFlow flow = progress.newFlow(PeerAddresses.raftPeer(follower).getId());
         flow.onAttempt();
         for (int i = 0; i < EntryFlow.STALLED_AFTER; i++) {
             flow.onAnswer(PeerView.newBuilder().addAllReached(List.of(reached)).build());
         }
     }
 
-    private int yieldsWithin(int seconds) {
+    private Optional<Evidence> evidenceAfter(int seconds) {
         var followers = List.of(new CommitProgress.Follower(N2, true), new CommitProgress.Follower(N3, thirdAnswers));
-        int yields = 0;
+        Optional<Evidence> evidence = Optional.empty();
         for (int i = 0; i < seconds; i++) {
             nanos += Duration.ofSeconds(1).toNanos();
-            yields += progress.check(7, 8, () -> followers) ? 1 : 0;
+            evidence = progress.check(7, 8, () -> followers);
         }
-        return yields;
+        return evidence;
     }
 }

@@ -3,10 +3,11 @@ package dev.muster.server.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.server.leadership.Evidence;
 import dev.muster.server.replica.Peer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -16,46 +17,46 @@ final class CongestedLeaderTest {
     private long nanos;
     private boolean thirdAnswers = true;
     private boolean isOffered = true;
-    private final List<String> reports = new ArrayList<>();
     private final Congestion congestion = new Congestion(LIMIT.dividedBy(2), () -> nanos);
-    private final CongestedLeader leader = new CongestedLeader("n1", LIMIT, congestion, () -> nanos, reports::add);
+    private final CongestedLeader leader = new CongestedLeader("n1", LIMIT, congestion, () -> nanos);
 
     @Test
-    void aLeaderYieldsOnlyIfCongestionDelaysItsConfirmationsTooLong() {
-        assertThat(yieldsAt(LIMIT.plusNanos(1))).isFalse();
+    void onlyCongestionThatDelaysConfirmationsTooLongIsEvidence() {
+        assertThat(evidenceAt(LIMIT.plusNanos(1))).isEmpty();
         congestion.onNotice();
-        assertThat(yieldsAt(LIMIT)).isFalse();
+        assertThat(evidenceAt(LIMIT)).isEmpty();
 
-        assertThat(yieldsAt(LIMIT.plusNanos(1))).isTrue();
-        assertThat(reports).singleElement().asString().contains("LEADER_YIELDS", "n2 at host2:7441", "thin link");
+        Evidence evidence = evidenceAt(LIMIT.plusNanos(1)).orElseThrow();
+        assertThat(evidence.description()).contains("n2 at host2:7441", "thin link");
+        assertThat(evidence.successors()).contains(List.of("n2", "n3"));
+        assertThat(evidence.isInherited()).isFalse();
     }
 
     @Test
-    void itsSuccessorStaysUntilTheLinksWereCalmForLong() {
+    void congestionAtTheElectionIsInheritedUntilTheLinksWereCalmForLong() {
         for (int burst = 0; burst < 5; burst++) {
             congestion.onNotice();
-            assertThat(yieldsAt(LIMIT.plusNanos(1))).isFalse();
+            assertThat(evidenceAt(LIMIT.plusNanos(1)).orElseThrow().isInherited())
+                    .isTrue();
             calm(CongestedLeader.CALM.dividedBy(2));
         }
-        assertThat(reports).hasSize(5).allMatch(report -> report.startsWith("LEADER_STALLED"));
 
         calm(CongestedLeader.CALM);
         congestion.onNotice();
-        assertThat(yieldsAt(LIMIT.plusNanos(1))).isTrue();
+        assertThat(evidenceAt(LIMIT.plusNanos(1)).orElseThrow().isInherited()).isFalse();
     }
 
     @Test
-    void aLeaderStaysIfNoOtherCouldBeElected() {
+    void followerWithoutAMajorityIsNoSuccessor() {
         calm(LIMIT);
         thirdAnswers = false;
         congestion.onNotice();
 
-        assertThat(yieldsAt(LIMIT.plusNanos(1))).isFalse();
-        assertThat(reports).singleElement().asString().endsWith("has better links");
+        assertThat(hasSuccessor()).isFalse();
     }
 
     @Test
-    void aLeaderStaysUntilAFollowerHasMeasuredQuickLinks() {
+    void thereIsNoSuccessorUntilAFollowerHasMeasuredQuickLinks() {
         isOffered = false;
         calm(LIMIT);
         congestion.onNotice();
@@ -66,9 +67,7 @@ final class CongestedLeaderTest {
                     List.of(new Peer("n3", "c", "host3:7441", "")), peer -> ping, congestion.betterLinks()::onOffer);
             nanos += Duration.ofMillis(millis).toNanos();
             ping.complete(null);
-            assertThat(yieldsAt(LIMIT.plusNanos(1)))
-                    .isEqualTo(follower.areOwn())
-                    .isEqualTo(millis == 20);
+            assertThat(hasSuccessor()).isEqualTo(follower.areOwn()).isEqualTo(millis == 20);
             nanos += BetterLinks.INTERVAL.toNanos();
         }
     }
@@ -77,11 +76,19 @@ final class CongestedLeaderTest {
         for (long i = 0; i < time.toSeconds(); i++) {
             nanos += LIMIT.toNanos();
             congestion.check(true);
-            assertThat(yieldsAt(Duration.ZERO)).isFalse();
+            assertThat(evidenceAt(Duration.ZERO)).isEmpty();
         }
     }
 
-    private boolean yieldsAt(Duration unconfirmed) {
+    private boolean hasSuccessor() {
+        return !evidenceAt(LIMIT.plusNanos(1))
+                .orElseThrow()
+                .successors()
+                .orElseThrow()
+                .isEmpty();
+    }
+
+    private Optional<Evidence> evidenceAt(Duration unconfirmed) {
         if (isOffered) {
             congestion.betterLinks().onOffer();
         }

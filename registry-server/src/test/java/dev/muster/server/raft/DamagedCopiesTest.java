@@ -69,16 +69,12 @@ final class DamagedCopiesTest {
     }
 
     @Test
-    void leaderStepsDownInOneTermOnlyAndAbstainsForALimitedTime() {
+    void leaderStepsDownInOneTermOnly() {
         verifier.onLogOpened(ENTRY);
-        assertThat(copies.abstains()).isFalse();
         assertThat(remedyInTerm(4)).isEqualTo(Remedy.WAIT);
         assertThat(remedyInTerm(4)).isEqualTo(Remedy.WAIT);
-        assertThat(copies.abstains()).isTrue();
-        nanos.addAndGet(TimeUnit.SECONDS.toNanos(6));
 
         assertThat(remedyInTerm(5)).isEqualTo(Remedy.SEND_DAMAGED);
-        assertThat(copies.abstains()).isFalse();
         assertThat(actions).containsExactly("report", "step down", "step down");
     }
 

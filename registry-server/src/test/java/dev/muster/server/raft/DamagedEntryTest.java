@@ -262,7 +262,7 @@ final class DamagedEntryTest {
         RaftServer.Division follower = group.replica(0).division();
         return AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(RaftRpcRequestProto.newBuilder()
-                        .setRequestorId(GroupAdmin.raftPeer(group.founders.get(1))
+                        .setRequestorId(PeerAddresses.raftPeer(group.founders.get(1))
                                 .getId()
                                 .toByteString())
                         .setReplyId(follower.getId().toByteString())

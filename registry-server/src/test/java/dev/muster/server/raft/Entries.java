@@ -28,7 +28,7 @@ final class Entries {
         Command command = RaftGroupFixture.register("orders", ID).toBuilder()
                 .setStamp(Stamp.newBuilder().setTerm(term))
                 .build();
-        return EntryCodec.encode(RaftGroupFixture.CLUSTER, RaftReplica.GROUP, List.of(command))
+        return EntryCodec.encode(RaftGroupFixture.CLUSTER, RaftGroupConfig.GROUP, List.of(command))
                 .toByteArray();
     }
 

@@ -8,9 +8,7 @@ import dev.muster.internal.v1.Genesis;
 import dev.muster.server.Hang;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.ReplicaListeners;
-import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +17,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroup;
@@ -28,9 +24,6 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.RaftServerRpc;
-import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.Test;
 
 final class GroupAdminTest {
@@ -66,40 +59,6 @@ final class GroupAdminTest {
                 .hasMessageContaining("failure 2");
     }
 
-    @Test
-    void whatIsHandedOnComesRoundToAll() {
-        assertThat(GroupAdmin.othersAfter("n1", PEERS)).containsExactly(peer("n2"), peer("n3"));
-        assertThat(GroupAdmin.othersAfter("n2", PEERS)).containsExactly(peer("n3"), peer("n1"));
-        assertThat(GroupAdmin.othersAfter("n3", PEERS)).containsExactly(peer("n1"), peer("n2"));
-    }
-
-    @Test
-    void anotherSaysWhetherItHasMoreOfTheLog() {
-        assertThat(compareLog(arguments -> voter(3, 8))).isPositive();
-        assertThat(compareLog(arguments -> voter(4, 1))).isPositive();
-        assertThat(compareLog(arguments -> voter(3, 7))).isZero();
-        assertThat(compareLog(arguments -> voter(3, 6))).isNegative();
-        assertThat(compareLog(arguments -> {
-                    throw new IOException("connection refused");
-                }))
-                .isZero();
-    }
-
-    /** A granted vote, even a pre-vote, restarts the election timeout of the voter. */
-    @Test
-    void questionForTheLogNeverGetsAVote() {
-        List<RequestVoteRequestProto> asked = new ArrayList<>();
-        compareLog(arguments -> {
-            asked.add((RequestVoteRequestProto) arguments[0]);
-            return voter(3, 7);
-        });
-        assertThat(asked).singleElement().satisfies(request -> {
-            assertThat(request.getPreVote()).isTrue();
-            assertThat(TermIndex.valueOf(request.getCandidateLastEntry())).isLessThan(TermIndex.valueOf(1, 0));
-            assertThat(GroupAdmin.isLogComparison(request)).isTrue();
-        });
-    }
-
     /** Ratis blocks the caller on its lock, and the caller may be a thread that reads the connections of clients. */
     @Test
     void whoGivesAnOrderDoesNotWaitUntilRatisTakesIt() throws Exception {
@@ -122,29 +81,16 @@ final class GroupAdminTest {
         taken.get(Hang.SECONDS, TimeUnit.SECONDS);
     }
 
-    /** Compares the log of n1 with the log of n2. */
-    private static int compareLog(Fake.Method requestVote) {
-        Object rpc = Fake.of(Map.of("requestVote", requestVote), RaftServerRpc.class);
-        return admin(Map.of("getServerRpc", arguments -> rpc)).compareLog(peer("n2"));
-    }
-
     /**
-     * Creates the administration of n1, whose last log entry has term 3 and index 7. {@code server} contains the
+     * Creates the administration of n1. {@code server} contains the
      * stubbed methods of the Ratis server.
      */
     private static GroupAdmin admin(Map<String, Fake.Method> server) {
         Map<String, Fake.Method> methods = new HashMap<>(server);
         methods.put("getId", arguments -> ID);
-        Object log = Fake.of(Map.of("getLastEntryTermIndex", arguments -> TermIndex.valueOf(3, 7)), RaftLog.class);
         Object info = Fake.of(Map.of("getCurrentTerm", arguments -> 3L), DivisionInfo.class);
         RaftServer.Division division = (RaftServer.Division) Fake.of(
-                Map.of(
-                        "getRaftLog",
-                        arguments -> log,
-                        "getInfo",
-                        arguments -> info,
-                        "getGroup",
-                        arguments -> RaftGroup.valueOf(GROUP)),
+                Map.of("getInfo", arguments -> info, "getGroup", arguments -> RaftGroup.valueOf(GROUP)),
                 RaftServer.Division.class);
         PeerAddresses addresses = new PeerAddresses(List.of());
         ReplicaListeners listeners = new ReplicaListeners();
@@ -161,17 +107,10 @@ final class GroupAdminTest {
         return new GroupAdmin(
                 (RaftServer) Fake.of(methods, RaftServer.class),
                 division,
-                "n1",
                 leadership,
                 listeners,
                 addresses,
                 new ElectionTimeouts(Duration.ofMillis(500), Duration.ofSeconds(1), System::nanoTime));
-    }
-
-    private static RequestVoteReplyProto voter(long term, long index) {
-        return RequestVoteReplyProto.newBuilder()
-                .setLastEntry(TermIndex.valueOf(term, index).toProto())
-                .build();
     }
 
     private CompletableFuture<Void> attempt() {

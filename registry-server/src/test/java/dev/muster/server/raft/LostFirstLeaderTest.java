@@ -101,7 +101,7 @@ final class LostFirstLeaderTest {
 
     /** Returns a heartbeat. Each term has another leader. */
     private AppendEntriesRequestProto.Builder request(int term, long commitIndex) {
-        RaftPeer leader = GroupAdmin.raftPeer(group.founders.get(term));
+        RaftPeer leader = PeerAddresses.raftPeer(group.founders.get(term));
         return AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(RaftRpcRequestProto.newBuilder()
                         .setRequestorId(leader.getId().toByteString())

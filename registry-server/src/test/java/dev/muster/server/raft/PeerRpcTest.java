@@ -55,6 +55,7 @@ final class PeerRpcTest {
     private final FailoverTimings timings = new FailoverTimings(nanos::get);
     private final ElectionTimeouts timeouts =
             new ElectionTimeouts(Duration.ofSeconds(1), Duration.ofSeconds(2), nanos::get);
+    private boolean abstains;
     private DataFolder data;
     private PeerRpc rpc;
 
@@ -84,7 +85,8 @@ final class PeerRpcTest {
                         new LogDivergence(data, (cause, message, why) -> {}),
                         new EntryVerifier(),
                         DamagedCopiesTest.withoutNode(),
-                        new CommitProgress("n1", timeouts, nanos::get, report -> {})));
+                        new CommitProgress("n1", timeouts, nanos::get),
+                        () -> abstains));
     }
 
     @AfterEach
@@ -102,6 +104,13 @@ final class PeerRpcTest {
         assertThatThrownBy(() -> rpc.requestVote(VOTE)).hasMessageContaining("not a member");
         nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(50));
         assertThat(timings.electionMillis()).isEqualTo(50);
+    }
+
+    @Test
+    void nodeThatAbstainsRequestsNoVotesButComparesLogs() {
+        abstains = true;
+        assertThatThrownBy(() -> rpc.requestVote(VOTE)).hasMessageContaining("leaves the election to the others");
+        assertThatThrownBy(() -> rpc.requestVote(LOG_COMPARISON)).hasMessageContaining("not a member");
     }
 
     @Test

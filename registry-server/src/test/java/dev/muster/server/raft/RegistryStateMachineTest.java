@@ -59,8 +59,8 @@ final class RegistryStateMachineTest {
                 .setGeneration(1)
                 .setSequence(1)
                 .build();
-        byte[] entry =
-                EntryCodec.encode("c", RaftReplica.GROUP, List.of(write, write)).toByteArray();
+        byte[] entry = EntryCodec.encode("c", RaftGroupConfig.GROUP, List.of(write, write))
+                .toByteArray();
 
         try (DataFolder folder = DataFolder.open(root.resolve("data"), "n1", "test", new Random(1));
                 CapturedLog log = new CapturedLog()) {
@@ -83,7 +83,7 @@ final class RegistryStateMachineTest {
                 RegistryStateMachine.Listener.class);
         return new RegistryStateMachine(
                 "c",
-                RaftReplica.GROUP,
+                RaftGroupConfig.GROUP,
                 new SnapshotStore(folder),
                 Optional.of(new LocatedState(state, 1, 2)),
                 DamagedCopiesTest.withoutNode(),

@@ -82,7 +82,7 @@ final class ReplicaWatchdogTest {
         return new ReplicaWatchdog(
                 (RaftServer.Division) Fake.of(Map.of("getInfo", arguments -> info), RaftServer.Division.class),
                 quorumContact,
-                stepDowns::incrementAndGet,
+                problem -> stepDowns.incrementAndGet(),
                 new BackgroundTasks(fatal),
                 new FailoverTimings(nanos::get),
                 new ElectionTimeouts(TIMEOUT.dividedBy(2), TIMEOUT, nanos::get),

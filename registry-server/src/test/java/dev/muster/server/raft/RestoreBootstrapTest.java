@@ -66,7 +66,7 @@ final class RestoreBootstrapTest {
 
         LocatedState first = new SnapshotStore(folder).load();
         assertThat(first).isNotNull();
-        assertThat(RegistryStateMachine.positionOf(first)).isEqualTo(RestoreBootstrap.POSITION);
+        assertThat(SnapshotStore.lastEntryOf(first)).isEqualTo(RestoreBootstrap.POSITION);
         assertThat(first.state().contentHash()).isEqualTo(backedUp.contentHash());
         assertThat(folder.backupFile()).doesNotExist();
     }
@@ -100,7 +100,7 @@ final class RestoreBootstrapTest {
 
     private void write(Path file) throws IOException {
         try (OutputStream out = Files.newOutputStream(file)) {
-            SnapshotCodec.write(backedUp, new SnapshotCodec.Position(RaftReplica.GROUP, 9, 41), out);
+            SnapshotCodec.write(backedUp, new SnapshotCodec.Position(RaftGroupConfig.GROUP, 9, 41), out);
         }
     }
 }

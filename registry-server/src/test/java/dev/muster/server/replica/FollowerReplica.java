@@ -3,6 +3,7 @@ package dev.muster.server.replica;
 
 import dev.muster.core.RegistryState;
 import dev.muster.internal.v1.Command;
+import dev.muster.server.leadership.StepDownReason;
 import dev.muster.v1.Result;
 import java.util.ArrayList;
 import java.util.List;
@@ -134,7 +135,7 @@ public final class FollowerReplica implements Replica {
     }
 
     @Override
-    public CompletableFuture<Void> transferLeadership(String to) {
+    public CompletableFuture<Void> transferLeadership(String to, StepDownReason reason) {
         return CompletableFuture.failedFuture(ReplicaException.notLeader(node, leadership.leaderAddress()));
     }
 

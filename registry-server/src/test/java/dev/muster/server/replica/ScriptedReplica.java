@@ -4,6 +4,7 @@ package dev.muster.server.replica;
 import dev.muster.core.RegistryState;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.RestartNotice;
+import dev.muster.server.leadership.StepDownReason;
 import dev.muster.v1.Result;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -197,8 +198,8 @@ public final class ScriptedReplica implements Replica {
     }
 
     @Override
-    public CompletableFuture<Void> transferLeadership(String node) {
-        return real.transferLeadership(node);
+    public CompletableFuture<Void> transferLeadership(String node, StepDownReason reason) {
+        return real.transferLeadership(node, reason);
     }
 
     @Override

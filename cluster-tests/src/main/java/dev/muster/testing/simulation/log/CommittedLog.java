@@ -6,7 +6,7 @@ import dev.muster.core.apply.EntryOutcome;
 import dev.muster.core.apply.UnknownLevelException;
 import dev.muster.core.log.EntryCodec;
 import dev.muster.core.log.MalformedEntryException;
-import dev.muster.server.raft.RaftReplica;
+import dev.muster.server.raft.RaftGroupConfig;
 import dev.muster.server.replica.AppliedEntry;
 import dev.muster.server.replica.LocatedState;
 import dev.muster.server.replica.ReplicaListener;
@@ -146,7 +146,7 @@ final class CommittedLog {
             return EntryOutcome.of(
                     state,
                     EntryCodec.locateCommands(
-                            clusterId, RaftReplica.GROUP, entry.data().asReadOnlyByteBuffer()));
+                            clusterId, RaftGroupConfig.GROUP, entry.data().asReadOnlyByteBuffer()));
         } catch (MalformedEntryException | UnknownLevelException | IOException e) {
             throw new AssertionError("log entry " + entry.index() + " cannot be read", e);
         }

@@ -7,7 +7,7 @@ import dev.muster.core.apply.EntryOutcome;
 import dev.muster.core.log.EntryCodec;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Stamp;
-import dev.muster.server.raft.RaftReplica;
+import dev.muster.server.raft.RaftGroupConfig;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.v1.Reason;
 import java.util.ArrayDeque;
@@ -87,7 +87,7 @@ final class Proposals {
         List<Command> commands =
                 proposals.stream().map(proposal -> stamp(proposal.command())).toList();
         inFlight.add(
-                new Batch(role.append(EntryCodec.encode(log.clusterId(), RaftReplica.GROUP, commands)), proposals));
+                new Batch(role.append(EntryCodec.encode(log.clusterId(), RaftGroupConfig.GROUP, commands)), proposals));
     }
 
     private Command stamp(Command command) {

@@ -5,6 +5,7 @@ import dev.muster.core.Limits;
 import dev.muster.core.RegistryState;
 import dev.muster.internal.v1.Genesis;
 import dev.muster.internal.v1.Settings;
+import dev.muster.server.leadership.Fitness;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.ReplicaListener;
 import dev.muster.testing.simulation.kernel.Host;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** The replicated log of one cluster: the disks of its members, the links between them, and what is committed. Not thread-safe. */
 public final class SimulatedLog {
@@ -41,6 +43,8 @@ public final class SimulatedLog {
     private final Map<String, Disk> disks = new HashMap<>();
     /** The newest process of each member. */
     private final Map<String, RaftNode> processes = new LinkedHashMap<>();
+
+    private final Map<String, Supplier<Fitness>> fitness = new HashMap<>();
 
     private SimulatedLog(
             Scheduler scheduler,
@@ -90,6 +94,7 @@ public final class SimulatedLog {
         SimulatedReplica replica = new SimulatedReplica(this, host, disk, hasRun ? disk.term : 0);
         replica.addListener(restarts.ofProcess(host.name(), hasRun));
         processes.put(host.name(), replica.raft());
+        fitness.put(host.name(), replica::fitness);
         host.onKill(() -> closeConnections(host.name()));
         return replica;
     }
@@ -129,6 +134,10 @@ public final class SimulatedLog {
 
     List<Peer> members() {
         return members;
+    }
+
+    Fitness fitnessOf(String member) {
+        return fitness.getOrDefault(member, () -> Fitness.FIT).get();
     }
 
     Genesis genesis() {

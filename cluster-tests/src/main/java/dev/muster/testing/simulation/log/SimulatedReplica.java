@@ -9,6 +9,11 @@ import dev.muster.internal.v1.Barrier;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.PortComplaint;
 import dev.muster.internal.v1.RestartNotice;
+import dev.muster.server.leadership.Evidence;
+import dev.muster.server.leadership.Fitness;
+import dev.muster.server.leadership.LeadershipController;
+import dev.muster.server.leadership.Member;
+import dev.muster.server.leadership.StepDownReason;
 import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.LocatedState;
 import dev.muster.server.replica.Peer;
@@ -23,10 +28,12 @@ import dev.muster.testing.simulation.kernel.Scheduler;
 import dev.muster.v1.Reason;
 import dev.muster.v1.Result;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +60,7 @@ public final class SimulatedReplica implements Replica {
     private final Disk disk;
     private final long termAtStart;
     private final RaftNode raft;
+    private final LeadershipController controller;
     private final Proposals proposals;
     private final FollowerContact contact;
     private final ReplicaListeners listeners = new ReplicaListeners();
@@ -76,6 +84,12 @@ public final class SimulatedReplica implements Replica {
         this.termAtStart = termAtStart;
         this.located = disk.snapshot().read();
         this.raft = new RaftNode(log, host, disk, new RaftListener());
+        this.controller = new LeadershipController(
+                host.name(),
+                new SimulatedLeader(),
+                SimulatedLog.ELECTION_TIMEOUT_MAX,
+                host::nanoTime,
+                report -> scheduler.trace(host.name(), "reports: " + report));
         this.proposals = new Proposals(log, raft);
         this.contact = new FollowerContact(host);
         this.lagsUntilNanos = host.nanoTime()
@@ -213,25 +227,70 @@ public final class SimulatedReplica implements Replica {
     }
 
     @Override
-    public CompletableFuture<Void> transferLeadership(String target) {
-        LeaderRole role = serving();
-        if (role == null) {
+    public CompletableFuture<Void> transferLeadership(String target, StepDownReason reason) {
+        if (serving() == null) {
             return notLeader();
         }
         if (target.equals(node())) {
             return CompletableFuture.completedFuture(null);
         }
-        Optional<String> successor = members().stream()
-                .map(Peer::node)
-                .filter(member -> !member.equals(node()) && (target.isEmpty() || member.equals(target)))
-                .min(Comparator.comparing((String member) -> !role.hears(member))
-                        .thenComparing(member -> member.compareTo(node()) < 0));
-        if (successor.isEmpty()) {
-            return failed(Reason.REASON_INVALID, "node: " + target + " (expected: another member)");
+        Predicate<String> isTarget = name -> target.isEmpty() || name.equals(target);
+        return otherNames().noneMatch(isTarget)
+                ? failed(Reason.REASON_INVALID, "node: " + target + " (expected: another member)")
+                : controller.handOver(reason, "", isTarget);
+    }
+
+    @Override
+    public void observe(StepDownReason fault, Optional<Evidence> evidence) {
+        controller.observe(fault, evidence);
+    }
+
+    @Override
+    public Fitness fitness() {
+        return controller.fitness();
+    }
+
+    private Stream<String> otherNames() {
+        return members().stream().map(Peer::node).filter(member -> !member.equals(node()));
+    }
+
+    /** A leader knows the fitness of each member that it hears. A transfer tries only the best successor. */
+    private final class SimulatedLeader implements LeadershipController.Raft {
+        @Override
+        public OptionalLong leadingTerm() {
+            return raft.isLeader() ? OptionalLong.of(raft.term()) : OptionalLong.empty();
         }
-        return transfer.isDone()
-                ? transferTo(role, successor.get())
-                : failed(Reason.REASON_UNAVAILABLE, "another transfer runs");
+
+        @Override
+        public List<Member> others() {
+            LeaderRole role = serving();
+            return otherNames()
+                    .map(name -> role != null && role.hears(name)
+                            ? new Member(name, Member.Contact.READY, log.fitnessOf(name), 0)
+                            : new Member(name, Member.Contact.SILENT, Fitness.FIT, 0))
+                    .toList();
+        }
+
+        @Override
+        public Duration electionTimeout() {
+            return SimulatedLog.ELECTION_TIMEOUT_MAX;
+        }
+
+        @Override
+        public CompletableFuture<Void> transferTo(List<String> successors) {
+            LeaderRole role = serving();
+            if (role == null) {
+                return notLeader();
+            }
+            return transfer.isDone()
+                    ? SimulatedReplica.this.transferTo(role, successors.get(0))
+                    : failed(Reason.REASON_UNAVAILABLE, "another transfer runs");
+        }
+
+        @Override
+        public void stepDown(List<String> abstainers) {
+            raft.stepDown();
+        }
     }
 
     private CompletableFuture<Void> transferTo(LeaderRole role, String successor) {
@@ -266,7 +325,8 @@ public final class SimulatedReplica implements Replica {
     /** Ends the process, after a transfer of the leadership if this node has it. */
     @Override
     public void close() {
-        var unused = transferLeadership("").whenComplete((transferred, failure) -> host.execute(host::kill));
+        var unused = transferLeadership("", StepDownReason.SHUTDOWN)
+                .whenComplete((transferred, failure) -> host.execute(host::kill));
     }
 
     /** The role of the leader, once the first command of its term is applied. */

@@ -4,7 +4,7 @@ package dev.muster.testing.simulation.log;
 import com.google.protobuf.ByteString;
 import dev.muster.core.RegistryState;
 import dev.muster.core.snapshot.SnapshotCodec;
-import dev.muster.server.raft.RaftReplica;
+import dev.muster.server.raft.RaftGroupConfig;
 import dev.muster.server.replica.LocatedState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,7 +19,7 @@ record Snapshot(long term, long index, ByteString data) {
         try {
             SnapshotCodec.write(
                     located.state(),
-                    new SnapshotCodec.Position(RaftReplica.GROUP, located.term(), located.index()),
+                    new SnapshotCodec.Position(RaftGroupConfig.GROUP, located.term(), located.index()),
                     out);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -11,9 +11,10 @@ import dev.muster.server.health.NodeHealth;
 import dev.muster.server.health.NodeReports;
 import dev.muster.server.history.EventHistory;
 import dev.muster.server.history.Retention;
+import dev.muster.server.leadership.StepDownReason;
 import dev.muster.server.metrics.NodeMetrics;
 import dev.muster.server.peer.PeerCalls;
-import dev.muster.server.raft.RaftReplica;
+import dev.muster.server.raft.RaftGroupConfig;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.rpc.RpcConfig;
 import dev.muster.server.rpc.RpcServices;
@@ -52,7 +53,7 @@ final class NodeProcess {
         this.host = host;
         this.replica = log.start(host);
         this.platform = new HostPlatform(host, network);
-        NodeInfo info = new NodeInfo(self.node(), self.storageId(), RaftReplica.GROUP, "simulated");
+        NodeInfo info = new NodeInfo(self.node(), self.storageId(), RaftGroupConfig.GROUP, "simulated");
         this.rpc = new RpcServices(
                 CONFIG, new LocalNode(info, health, new Directory(self, log.clusterId())), METRICS, platform, platform);
         network.listen(host, self.clientAddress(), rpc.methods());
@@ -81,7 +82,7 @@ final class NodeProcess {
     /** Transfers the leadership, sends the clients to other nodes, and ends. */
     void stop() {
         host.execute(() -> {
-            var unused = replica.transferLeadership("")
+            var unused = replica.transferLeadership("", StepDownReason.SHUTDOWN)
                     .whenComplete((transferred, failure) -> host.execute(this::endStreams));
         });
     }

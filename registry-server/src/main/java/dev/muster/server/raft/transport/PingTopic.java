@@ -15,6 +15,9 @@ public enum PingTopic {
     PORT_COMPLAINT("port"),
     /** Tells a {@code RestartNotice}. */
     RESTART("restart"),
+    /** Asks a follower to leave the next election to a fitter one. */
+    ABSTAIN("abstain"),
+
     /** Tells that messages of the leader arrive slowly. With a content, the sender has better links. */
     CONGESTION("congestion"),
     /** Has padding that needs packets of the full size. */

@@ -7,6 +7,7 @@ import dev.muster.core.RegistryState;
 import dev.muster.server.backup.SentBackups;
 import dev.muster.server.health.Findings;
 import dev.muster.server.health.NodeHealth;
+import dev.muster.server.leadership.Fitness;
 import dev.muster.server.memory.Memory;
 import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.Replica;
@@ -216,6 +217,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
         Optional<String> notReady = health.notReady(replica);
         Findings findings = health.findings();
         Memory memory = health.memory();
+        Fitness fitness = replica.fitness();
         return StatusResponse.newBuilder()
                 .setHeader(state.header(age))
                 .setClusterId(state.clusterId())
@@ -229,6 +231,8 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 .setNotReady(notReady.orElse(""))
                 .setGrey(health.degradedBecause())
                 .setDiskMillis(health.diskMillis())
+                .addAllLeaderFaults(fitness.faults())
+                .addAllRecentLeaderFaults(fitness.recentFaults())
                 .setAppliedIndex(progress.appliedIndex())
                 .setCommitIndex(progress.commitIndex())
                 .setSnapshotIndex(progress.snapshotIndex())

@@ -1,22 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.health;
 
+import dev.muster.server.leadership.Evidence;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
 /**
- * Transfers leadership from a node with a slow disk to a node with a much faster one. A slow disk of the leader delays
+ * Detects that the disk of this node is slow, and that of another member much faster. A slow disk of the leader delays
  * every write. A slow disk of a follower delays none, because the other nodes form a majority. If all disks are slow,
- * leadership stays.
+ * no node is at fault.
  *
  * <p>A disk counts as fast only if it has been fast for a while. Otherwise leadership would move in circles between equal
  * disks that are slow only while their node leads. Confined to one thread.
  */
-final class SlowDiskPolicy {
+final class SlowDiskCheck {
     /**
      * The write latency from which on a disk is slow. With a faster disk a node may lead, even if other disks are
      * faster.
@@ -30,7 +32,6 @@ final class SlowDiskPolicy {
     static final int MEMORY = 120;
 
     private final IntSupplier ownMillis;
-    private final LeadershipTransfer leadership;
     private final Consumer<String> report;
     private boolean reported;
     private int checks;
@@ -40,38 +41,35 @@ final class SlowDiskPolicy {
     private Map<String, Integer> earlier = Map.of();
 
     /** {@code ownMillis} is the duration of a small write to the disk of this node, in milliseconds; 0 if unknown. */
-    SlowDiskPolicy(IntSupplier ownMillis, LeadershipTransfer leadership, Consumer<String> report) {
+    SlowDiskCheck(IntSupplier ownMillis, Consumer<String> report) {
         this.ownMillis = ownMillis;
-        this.leadership = leadership;
         this.report = report;
     }
 
     /**
-     * Compares the disks once. If this node leads, reacts to the result.
+     * Compares the disks once, and returns evidence if that of this node is slow. Only a leader reports that.
      *
-     * @param members the duration of a small write in milliseconds, 0 if unknown, for each other member that could lead,
-     *     by node name
+     * @param members the duration of a small write in milliseconds, 0 if unknown, for each other member that serves, by node name
      */
-    void check(boolean leads, Map<String, Integer> members) {
+    Optional<Evidence> check(boolean leads, Map<String, Integer> members) {
         remember(members);
         int own = ownMillis.getAsInt();
-        Optional<Map.Entry<String, Integer>> fastest = members.entrySet().stream()
+        List<String> faster = members.entrySet().stream()
                 .filter(other -> other.getValue() > 0)
-                .map(other -> Map.entry(other.getKey(), highestMillis(other.getKey())))
-                .min(Comparator.comparing(Map.Entry::getValue));
-        boolean slow = leads
-                && own >= SLOW_MILLIS
-                && fastest.isPresent()
-                && fastest.get().getValue() * MIN_SPEEDUP <= own;
-        if (slow) {
-            if (!reported) {
-                report.accept("HOST_GREY: the disk needs " + own + " ms for a small write, that of "
-                        + fastest.get().getKey() + " " + fastest.get().getValue()
-                        + " ms; the leadership is transferred to that node");
-            }
-            leadership.transferIfLeading(fastest.get().getKey());
+                .map(Map.Entry::getKey)
+                .filter(other -> own >= SLOW_MILLIS && highestMillis(other) * MIN_SPEEDUP <= own)
+                .sorted(Comparator.comparing(this::highestMillis).thenComparing(Comparator.naturalOrder()))
+                .toList();
+        Optional<String> problem = faster.stream()
+                .findFirst()
+                .map(fastest -> "the disk needs " + own + " ms for a small write, that of " + fastest + " "
+                        + highestMillis(fastest) + " ms");
+        boolean isSlowLeader = leads && problem.isPresent();
+        if (isSlowLeader && !reported) {
+            report.accept("HOST_GREY: " + problem.orElseThrow());
         }
-        reported = slow;
+        reported = isSlowLeader;
+        return problem.map(text -> Evidence.of(text, faster, "no member has a faster disk"));
     }
 
     private void remember(Map<String, Integer> members) {

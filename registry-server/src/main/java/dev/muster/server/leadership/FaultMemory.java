@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.leadership;
+
+import java.time.Duration;
+
+/**
+ * What a node remembers of one kind of fault. Some faults show only while a node leads, so a follower cannot know whether they are over.
+ * After a step-down the node therefore counts as unfit for a backoff, and does not step down for that fault again. The backoff doubles
+ * until the fault is forgotten. All times are monotonic nanoseconds. Not thread-safe.
+ */
+final class FaultMemory {
+    /** A fault is forgotten when it has not shown for this time and one further backoff. */
+    static final Duration RECENT = Duration.ofMinutes(30);
+
+    /** Evidence with shorter gaps belongs to one episode. */
+    private static final Duration EPISODE_GAP = Duration.ofSeconds(10);
+
+    private final StepDownReason fault;
+    private long backoff;
+    private long backoffEnd;
+    private long lastSeen;
+    private long episodeStart;
+    private long episodeTerm = -1;
+    private boolean hasReportedStay;
+
+    FaultMemory(StepDownReason fault, long now) {
+        this.fault = fault;
+        this.backoffEnd = now;
+        this.lastSeen = now;
+    }
+
+    void onSeen(long now) {
+        if (now - lastSeen > EPISODE_GAP.toNanos()) {
+            episodeTerm = -1;
+        }
+        lastSeen = now;
+    }
+
+    void onStepDown(long now) {
+        backoff = backoff == 0
+                ? fault.firstBackoff().toNanos()
+                : Math.min(2 * backoff, fault.longestBackoff().toNanos());
+        backoffEnd = now + backoff;
+    }
+
+    boolean isInBackoff(long now) {
+        return now - backoffEnd < 0;
+    }
+
+    boolean isForgotten(long now) {
+        return Math.min(now - lastSeen, now - backoffEnd) > RECENT.toNanos() + backoff;
+    }
+
+    /** For how long the leader of this term has had the fault. The first call of an episode begins it. */
+    Duration episode(long term, long now) {
+        if (term != episodeTerm) {
+            episodeTerm = term;
+            episodeStart = now;
+            hasReportedStay = false;
+        }
+        return Duration.ofNanos(now - episodeStart);
+    }
+
+    /** Returns true once in each episode. */
+    boolean takeReport() {
+        boolean isFirst = !hasReportedStay;
+        hasReportedStay = true;
+        return isFirst;
+    }
+}

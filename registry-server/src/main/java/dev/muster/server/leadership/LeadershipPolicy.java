@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.leadership;
+
+import dev.muster.server.leadership.Member.Contact;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Decides whether a leader steps down, to whom, and how often. Pure: its answers depend only on the calls that it has received. All times
+ * are monotonic nanoseconds. Not thread-safe.
+ *
+ * <p>Two rules keep the leadership from circling. A successor has to be fitter: its worst fault does less {@link Harm} than the fault of
+ * the leader. And each step-down begins a backoff, see {@link FaultMemory}.
+ */
+final class LeadershipPolicy {
+    /** A leader that stays says so after this time, in which a successor usually appears. */
+    static final Duration REPORT_AFTER = Duration.ofSeconds(3);
+
+    /** A fault that has outlasted an election has to last this long before it causes the next one. */
+    static final Duration INHERITED = Duration.ofMinutes(1);
+
+    private static final Comparator<Member> FITTEST_FIRST =
+            Comparator.comparing(Member::fitness, Fitness.FITTEST_FIRST);
+
+    private final String self;
+    private final Map<StepDownReason, Evidence> present = new EnumMap<>(StepDownReason.class);
+    private final Map<StepDownReason, FaultMemory> memories = new EnumMap<>(StepDownReason.class);
+
+    LeadershipPolicy(String self) {
+        this.self = self;
+    }
+
+    void onEvidence(StepDownReason fault, Evidence evidence, long now) {
+        memory(fault, now).onSeen(now);
+        present.put(fault, evidence);
+    }
+
+    void onOver(StepDownReason fault) {
+        present.remove(fault);
+    }
+
+    /** Notes a forced step-down. If a fault has forced it, other leaders prefer other successors for some time. */
+    void onForced(StepDownReason reason, long now) {
+        if (reason.harm() != Harm.NONE) {
+            memory(reason, now).onSeen(now);
+        }
+    }
+
+    Fitness fitness(long now) {
+        Predicate<StepDownReason> counts =
+                fault -> present.containsKey(fault) || memory(fault, now).isInBackoff(now);
+        forget(now);
+        List<StepDownReason> known = List.copyOf(memories.keySet());
+        return new Fitness(labels(known, counts), labels(known, counts.negate()));
+    }
+
+    /**
+     * What the leader of this term does now; empty if it has nothing to do or to say. A transfer or an election begins the backoff of all
+     * present faults, even if it fails: a transfer pauses writes.
+     */
+    Optional<Decision> decide(long term, List<Member> others, long now) {
+        Optional<Decision> report = Optional.empty();
+        for (Map.Entry<StepDownReason, Evidence> entry : present.entrySet()) {
+            FaultMemory memory = memory(entry.getKey(), now);
+            Duration lasted = memory.episode(term, now);
+            Decision decision = weigh(entry.getKey(), entry.getValue(), lasted, others, now);
+            if (!(decision instanceof Decision.Stay)) {
+                present.keySet().forEach(fault -> memory(fault, now).onStepDown(now));
+                return Optional.of(decision);
+            }
+            if (report.isEmpty() && lasted.compareTo(REPORT_AFTER) >= 0 && memory.takeReport()) {
+                report = Optional.of(decision);
+            }
+            if (entry.getKey() == StepDownReason.STALLED_COMMITS) {
+                // The other faults would need a transfer, which needs commits.
+                break;
+            }
+        }
+        return report;
+    }
+
+    private Decision weigh(StepDownReason fault, Evidence evidence, Duration lasted, List<Member> others, long now) {
+        String description = evidence.description();
+        List<Member> candidates =
+                evidence.successors().map(names -> named(names, others)).orElseGet(() -> afterSelf(others));
+        List<Member> fitter = candidates.stream()
+                .filter(member -> fault.needsElection() || member.contact() == Contact.READY)
+                .filter(member -> member.fitness().harm().compareTo(fault.harm()) < 0)
+                .sorted(FITTEST_FIRST)
+                .toList();
+        if (evidence.isInherited() && lasted.compareTo(INHERITED) < 0) {
+            return new Decision.Stay(description, "an election has not helped");
+        }
+        if (candidates.isEmpty() && evidence.successors().isPresent()) {
+            return new Decision.Stay(description, evidence.objection());
+        }
+        if (fitter.isEmpty()) {
+            return new Decision.Stay(description, "no other member is fitter to lead" + describe(candidates));
+        }
+        if (memory(fault, now).isInBackoff(now)) {
+            return new Decision.Stay(description, "it has stepped down, or tried to, a short time ago");
+        }
+        return fault.needsElection()
+                ? new Decision.Election(fault, description, abstainers(fitter.get(0), others))
+                : new Decision.Transfer(fault, description, names(fitter));
+    }
+
+    /** The successors for a forced transfer, the best first. Even an unfit member is better than none. */
+    List<String> successors(List<Member> others) {
+        return names(afterSelf(others).stream()
+                .sorted(Comparator.comparing((Member member) -> member.contact() == Contact.SILENT)
+                        .thenComparing(FITTEST_FIRST)
+                        .thenComparing(Member::contact))
+                .toList());
+    }
+
+    /** The members that should not stand when a damaged log forces an election. */
+    List<String> abstainers(List<Member> others) {
+        return others.stream()
+                .filter(member -> member.contact() != Contact.SILENT)
+                .min(FITTEST_FIRST)
+                .map(best -> abstainers(best, others))
+                .orElse(List.of());
+    }
+
+    /** A member with a longer log has to stand, because it would refuse its vote to the fitter one. */
+    private static List<String> abstainers(Member best, List<Member> others) {
+        return names(others.stream()
+                .filter(member -> FITTEST_FIRST.compare(member, best) > 0 && member.logIndex() <= best.logIndex())
+                .toList());
+    }
+
+    /** Ordered by name, starting after this node. Among equals, repeated transfers therefore reach every member. */
+    private List<Member> afterSelf(List<Member> others) {
+        return others.stream()
+                .sorted(Comparator.comparing((Member member) -> member.node().compareTo(self) < 0)
+                        .thenComparing(Member::node))
+                .toList();
+    }
+
+    private static List<Member> named(List<String> names, List<Member> others) {
+        return names.stream()
+                .flatMap(name -> others.stream().filter(member -> member.node().equals(name)))
+                .toList();
+    }
+
+    private static String describe(List<Member> unfit) {
+        List<String> parts = unfit.stream()
+                .map(member -> member.node() + ": "
+                        + (member.fitness().faults().isEmpty()
+                                ? "not ready"
+                                : String.join(", ", member.fitness().faults())))
+                .toList();
+        return " (" + String.join("; ", parts) + ")";
+    }
+
+    private FaultMemory memory(StepDownReason fault, long now) {
+        forget(now);
+        return memories.computeIfAbsent(fault, added -> new FaultMemory(added, now));
+    }
+
+    private void forget(long now) {
+        memories.entrySet()
+                .removeIf(entry ->
+                        !present.containsKey(entry.getKey()) && entry.getValue().isForgotten(now));
+    }
+
+    private static List<String> names(List<Member> members) {
+        return members.stream().map(Member::node).toList();
+    }
+
+    private static List<String> labels(List<StepDownReason> faults, Predicate<StepDownReason> filter) {
+        return faults.stream().filter(filter).map(StepDownReason::label).toList();
+    }
+}

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.leadership;
+
+import java.time.Duration;
+import java.util.Arrays;
+
+/**
+ * Why a leader steps down. The first six reasons are faults that the {@link LeadershipPolicy} weighs, in this order. The other reasons
+ * are forced: they need no fitter successor, and wait for no backoff.
+ */
+public enum StepDownReason {
+    STALLED_COMMITS("stalled commits", Harm.STOPS_WRITES, Duration.ofSeconds(4)),
+    UNREACHABLE_PORT("unreachable client port", Harm.STOPS_SERVICE, Duration.ofSeconds(4)),
+    FAILED_SELF_CHECK("failed self-check", Harm.STOPS_SERVICE, Duration.ofSeconds(4)),
+    LOW_DISK_SPACE("low disk space", Harm.STOPS_WRITES, Duration.ofSeconds(4)),
+    CONGESTION("congestion", Harm.SLOWS, Duration.ofMinutes(10)),
+    SLOW_DISK("slow disk", Harm.SLOWS, Duration.ofMinutes(1)),
+    LOST_QUORUM("lost quorum", Harm.STOPS_SERVICE, Duration.ZERO),
+    DAMAGED_LOG("damaged log", Harm.STOPS_WRITES, Duration.ZERO),
+    SHUTDOWN("shutdown", Harm.NONE, Duration.ZERO),
+    REMOVAL("removal", Harm.NONE, Duration.ZERO),
+    OPERATOR("operator request", Harm.NONE, Duration.ZERO);
+
+    private final String label;
+    private final Harm harm;
+    private final Duration firstBackoff;
+
+    StepDownReason(String label, Harm harm, Duration firstBackoff) {
+        this.label = label;
+        this.harm = harm;
+        this.firstBackoff = firstBackoff;
+    }
+
+    /** The name in events and in the status. Other nodes and programs compare it, so it never changes. */
+    public String label() {
+        return label;
+    }
+
+    Harm harm() {
+        return harm;
+    }
+
+    /** A fault that only a later release knows counts as the worst. */
+    static Harm harmOf(String label) {
+        return Arrays.stream(values())
+                .filter(reason -> reason.label.equals(label))
+                .map(StepDownReason::harm)
+                .findAny()
+                .orElse(Harm.STOPS_SERVICE);
+    }
+
+    Duration firstBackoff() {
+        return firstBackoff;
+    }
+
+    /** An outage is worth another attempt sooner than a slow cluster, for which each change of the leader is a loss. */
+    Duration longestBackoff() {
+        return harm == Harm.SLOWS ? Duration.ofHours(4) : Duration.ofMinutes(10);
+    }
+
+    /** Whether this fault prevents a transfer, which needs a successor that has received all entries. */
+    boolean needsElection() {
+        return this == STALLED_COMMITS || this == CONGESTION;
+    }
+}
