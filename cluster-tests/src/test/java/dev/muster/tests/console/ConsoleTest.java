@@ -233,6 +233,16 @@ final class ConsoleTest {
 
     @Test
     @Tag("system")
+    void theLastChangeOfTheLeaderHasItsReason(TestCluster cluster) {
+        TestNode leader = cluster.awaitLeader();
+        Browser browser = open(cluster.followers().get(0), "");
+        cluster.admin().transferLeadership(cluster.followers().get(0).name());
+        browser.awaitText("replaced " + leader + " as the leader");
+        browser.awaitText("Reason: operator request.");
+    }
+
+    @Test
+    @Tag("system")
     void lostNodesAndTheNewLeaderAppearWithoutAReload(TestCluster cluster) {
         TestNode leader = cluster.awaitLeader();
         List<TestNode> followers = cluster.followers();

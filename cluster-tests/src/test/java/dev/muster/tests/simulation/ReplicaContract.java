@@ -10,7 +10,7 @@ import dev.muster.core.event.EventRecord;
 import dev.muster.core.log.EntryCodec;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Stamp;
-import dev.muster.server.raft.RaftReplica;
+import dev.muster.server.raft.RaftGroupConfig;
 import dev.muster.server.replica.AppliedEntry;
 import dev.muster.server.replica.Failures;
 import dev.muster.server.replica.Leadership;
@@ -125,7 +125,7 @@ abstract class ReplicaContract {
         AppliedEntry entry = recorder.entries.get(recorder.entries.size() - 1);
         Stamp stamp = EntryCodec.decode(
                         leader.state().clusterId(),
-                        RaftReplica.GROUP,
+                        RaftGroupConfig.GROUP,
                         entry.data().asReadOnlyByteBuffer())
                 .get(0)
                 .getStamp();

@@ -35,9 +35,10 @@ export type LogEvent = Key & {
   keyspace: string;
   first?: string;
   last?: string;
-  failover?: { oldLeader: string; silenceMillis: number; electionMillis: number };
+  failover?: { oldLeader: string; oldTerm: number; silenceMillis: number; electionMillis: number };
   maintenance?: Maintenance;
 };
+export type LeaderChange = { event?: LogEvent; reason?: string; fault?: string };
 export type Explanation = Key &
   Partial<Instance> & {
     reason: string;
@@ -58,6 +59,7 @@ export type NodeStatus = {
   commitIndex: number;
   appliedIndex: number;
   diskMillis: number;
+  leaderFaults?: string[];
   uptimeMillis: number;
   featureLevel: number;
   version: string;

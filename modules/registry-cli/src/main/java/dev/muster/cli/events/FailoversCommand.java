@@ -11,6 +11,7 @@ import dev.muster.client.EventQuery;
 import dev.muster.client.EventType;
 import dev.muster.client.MusterClient;
 import dev.muster.client.RegistryEvent;
+import dev.muster.reserved.StepDownReport;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -26,7 +27,8 @@ import picocli.CommandLine.Option;
         description = "For each change, shows the previous leader, the time since the new leader last heard "
                 + "from it (SILENCE), the duration of the election (ELECTION), the time until the first "
                 + "write of a client (FIRST WRITE), and the number of leases that were extended to their "
-                + "full TTL (LEASES).")
+                + "full TTL (LEASES). A terminal and JSON also show why the previous leader stepped down (REASON). "
+                + "A leader that has crashed, or runs release 0.6.0 or older, gives no reason.")
 public final class FailoversCommand implements Callable<Integer> {
     /** The maximum number of events to search for the first write of a term. */
     private static final int MAX_EVENTS = 1_000;
@@ -54,17 +56,40 @@ public final class FailoversCommand implements Callable<Integer> {
 
     private void show(MusterClient client) {
         EventLog log = client.events();
-        List<Line> lines = new ArrayList<>(
+        List<RegistryEvent> changes = new ArrayList<>(
                 log.list(EventQuery.all().types(EventType.LEADER_CHANGED).newestFirst(true))
                         .limit(limit)
-                        .map(event -> new Line(event, firstWrite(log, event)))
                         .toList());
-        Collections.reverse(lines);
+        Collections.reverse(changes);
+        List<RegistryEvent> stepDowns = changes.isEmpty() ? List.of() : stepDownsAfter(log, changes.get(0));
+        List<Line> lines = changes.stream()
+                .map(change -> new Line(change, firstWrite(log, change), stepDownOf(change, stepDowns)))
+                .toList();
         Output output = context.output();
-        output.list(FailoverView.COLUMNS, lines, () -> FailoverView.document(lines));
+        output.list(
+                output.isTableOnTerminal() ? FailoverView.withReason() : FailoverView.COLUMNS,
+                lines,
+                () -> FailoverView.document(lines));
         if (lines.isEmpty()) {
             output.printMessage("the retained events contain no change of the leader");
         }
+    }
+
+    /** A former leader can report its reason only when its successor serves. */
+    private static List<RegistryEvent> stepDownsAfter(EventLog log, RegistryEvent firstChange) {
+        return log.list(EventQuery.all().types(EventType.NODE_REPORT).fromSequence(firstChange.sequence() + 1))
+                .filter(report -> StepDownReport.parse(report.cause()).isPresent())
+                .toList();
+    }
+
+    private static Optional<StepDownReport> stepDownOf(RegistryEvent change, List<RegistryEvent> stepDowns) {
+        return change.failover()
+                .flatMap(failover -> stepDowns.stream()
+                        .filter(event -> event.sequence() > change.sequence()
+                                && event.actor().equals(failover.oldLeader()))
+                        .flatMap(event -> StepDownReport.parse(event.cause()).stream())
+                        .filter(report -> report.term() == failover.oldTerm())
+                        .findFirst());
     }
 
     /**

@@ -5,6 +5,7 @@ import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import dev.muster.client.Failover;
 import dev.muster.client.RegistryEvent;
+import dev.muster.reserved.StepDownReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -30,6 +31,12 @@ public final class FailoverView {
 
     private FailoverView() {}
 
+    /** The columns for a terminal. */
+    public static Columns<Line> withReason() {
+        return COLUMNS.text(
+                "REASON", line -> line.stepDown().map(StepDownReport::reason).orElse(""));
+    }
+
     public static JsonObject document(List<Line> lines) {
         return new JsonFields()
                 .array("failovers", lines.stream().map(FailoverView::json).toList())
@@ -47,6 +54,8 @@ public final class FailoverView {
                 .ifPresent(failover -> fields.text("oldLeader", failover.oldLeader())
                         .number("oldTerm", failover.oldTerm())
                         .number("leasesExtended", failover.leases()));
+        line.stepDown()
+                .ifPresent(report -> fields.text("reason", report.reason()).text("fault", report.fault()));
         JsonObject object = fields.toObject();
         put(object, "lastContact", line.known(Failover::silence).map(start::minus));
         put(object, "stood", line.known(Failover::election).map(start::minus));
@@ -67,8 +76,9 @@ public final class FailoverView {
      *
      * @param event the event of the new leader
      * @param firstWrite the first event in this term that a client caused, if any
+     * @param stepDown why the previous leader stepped down, if it has said so
      */
-    public record Line(RegistryEvent event, Optional<RegistryEvent> firstWrite) {
+    public record Line(RegistryEvent event, Optional<RegistryEvent> firstWrite, Optional<StepDownReport> stepDown) {
         private Optional<Failover> failover() {
             return event.failover();
         }

@@ -12,6 +12,7 @@ import dev.muster.client.EventType;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.MusterException;
+import dev.muster.reserved.StepDownReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -181,6 +182,25 @@ final class EventsCommandTest {
                 }
                 """);
         assertThat(shell.run("failovers", "--limit", "0").exitCode()).isEqualTo(3);
+    }
+
+    @Test
+    void failoversGiveTheReasonThatThePreviousLeaderHasReportedForItsTerm() {
+        report("n3", new StepDownReport(2, "shutdown", ""));
+        report("n2", new StepDownReport(1, "removal", ""));
+        assertThat(shell.run("failovers", "-w", "json").data()).doesNotContain("reason");
+
+        report("n2", new StepDownReport(2, "low disk space", "12 MiB (of 1 GiB) are free"));
+
+        assertThat(shell.run("failovers", "-w", "json").data())
+                .containsOnlyOnce("\"reason\": \"low disk space\"")
+                .contains("\"fault\": \"12 MiB (of 1 GiB) are free\"");
+        assertThat(shell.run("failovers").data()).as("a pipe").doesNotContain("low disk space");
+    }
+
+    private void report(String node, StepDownReport report) {
+        shell.muster.events.actor = node;
+        shell.muster.events.add(EventType.NODE_REPORT, "", null, 0, report.text());
     }
 
     private CompletableFuture<Run> tail(String... options) {

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The last change of the leader, and how long it took. */
+/** The last change of the leader, its reason, and how long it took. */
 import { html } from '../base/html.js';
 import { duration } from '../base/text.js';
 import { Card, ErrorMessage } from '../parts/blocks.js';
 import { Link, Literal, Time } from '../parts/inline.js';
-/** @import { LogEvent, Outcome } from '../types.js' */
+/** @import { LeaderChange, Outcome } from '../types.js' */
 
-/** @param {{event?: LogEvent}} props */
-function Failover({ event }) {
+/** @param {LeaderChange} props */
+function Failover({ event, reason, fault }) {
   if (!event) {
     return html`<p class="quiet">None among the recent events that you may read.</p>`;
   }
@@ -25,12 +25,13 @@ function Failover({ event }) {
       <li><span class="swatch silence" />The election began after ${duration(silenceMillis)} without contact</li>
       <li><span class="swatch election" />The election took ${duration(electionMillis)}</li>
     </ul>`;
-  return html`<p><${Literal} text=${change} /> <${Time} at=${event.time} />.</p>${silenceMillis > 0 && phases}`;
+  const why = reason && html`<p><${Literal} text=${`Reason: ${reason}${fault ? `; ${fault}` : ''}.`} /></p>`;
+  return html`<p><${Literal} text=${change} /> <${Time} at=${event.time} />.</p>${why}${silenceMillis > 0 && phases}`;
 }
 
-/** @param {{changes: Outcome<LogEvent[]>}} props */
+/** @param {{changes: Outcome<LeaderChange>}} props */
 export const FailoverCard = ({ changes: { value, error } }) =>
   html`<${Card} title="Last change of the leader"
     tools=${Link({ to: ['events'], parameters: { types: 'leader-changed' }, text: 'All changes' })}>
-    <div class="card-body">${value ? Failover({ event: value[0] }) : ErrorMessage({ error })}</div>
+    <div class="card-body">${value ? Failover(value) : ErrorMessage({ error })}</div>
   <//>`;

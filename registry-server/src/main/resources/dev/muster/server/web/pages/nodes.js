@@ -8,7 +8,7 @@ import { ClusterDiagram } from '../charts/cluster-diagram.js';
 import { FailoverCard } from '../charts/failover.js';
 import { Throughput } from '../charts/throughput.js';
 import { attempt, write } from '../data/api.js';
-import { leaderEvents } from '../data/leader-changes.js';
+import { lastLeaderChange } from '../data/leader-changes.js';
 import { lagOf, nodeState } from '../data/members.js';
 import { Card } from '../parts/blocks.js';
 import { CredentialsCard } from '../parts/credentials.js';
@@ -22,7 +22,7 @@ export const title = () => 'Nodes';
 
 export const showsContext = true;
 
-export const load = () => attempt(leaderEvents());
+export const load = () => attempt(lastLeaderChange());
 
 /** @type {(node: string) => Change} */
 const makeLeader = (node) => ({
@@ -48,6 +48,11 @@ const columns = (nodes, missing) => [
   { title: 'Node', style: 'name', cell: ({ node }) => Literal({ text: node }) },
   { title: 'State', style: 'state', cell: (member) => Badge(nodeState(member)) },
   { title: 'Role', cell: ({ status }) => status?.role },
+  {
+    title: 'Unfit to lead',
+    isUsed: ({ status }) => status?.leaderFaults?.length,
+    cell: ({ status }) => Literal({ text: status?.leaderFaults?.join(', ') }),
+  },
   { title: 'Lag', style: 'number', cell: (member) => member.status && count(lagOf(member, nodes), 'change') },
   { title: 'Disk', style: 'number', cell: ({ status }) => status?.diskMillis && `${status.diskMillis} ms` },
   { title: 'Running for', style: 'number', cell: ({ status }) => status && duration(status.uptimeMillis) },

@@ -10,7 +10,7 @@ import { Meter } from '../charts/meter.js';
 import { StripLegend } from '../charts/strip.js';
 import { attempt } from '../data/api.js';
 import { listHosts, listServices, summarize } from '../data/fleet.js';
-import { leaderEvents } from '../data/leader-changes.js';
+import { lastLeaderChange } from '../data/leader-changes.js';
 import { listMaintenance } from '../data/maintenance.js';
 import { Card, Empty, Total } from '../parts/blocks.js';
 import { CONDITION, SERVICE, SERVING, STRIPS, serviceName, severityOf, troubleOf } from '../parts/fleet-columns.js';
@@ -40,7 +40,7 @@ export async function load({ parameters: { namespace } }) {
     namespace ? summarize(namespace) : undefined,
     listServices({ namespace, pageSize: SHOWN_SERVICES, stripSeconds: 3_600 }),
     listHosts({ namespace, pageSize: SHOWN_HOSTS }),
-    attempt(leaderEvents()),
+    attempt(lastLeaderChange()),
     // Nodes of older releases do not know the call.
     attempt(listMaintenance(LISTED_MAINTENANCE)),
   ]);
