@@ -628,7 +628,7 @@
                 dev.muster.server.rpc.access,
                 dev.muster.server.rpc.service,
                 dev.muster.server.rpc.session,
-                dev.muster.server.raft.preflight
+                dev.muster.server.raft.*
               </excludePackageNames>
             </configuration>
             <executions>

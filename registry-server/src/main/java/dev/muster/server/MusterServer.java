@@ -10,21 +10,20 @@ import dev.muster.server.founding.Bootstrap;
 import dev.muster.server.founding.Founding;
 import dev.muster.server.founding.RemovalDetector;
 import dev.muster.server.health.HealthMonitor;
-import dev.muster.server.health.MajorityCheck;
+import dev.muster.server.health.LivenessAndReadiness;
 import dev.muster.server.health.NodeHealth;
-import dev.muster.server.health.NodeProbes;
 import dev.muster.server.health.NodeReports;
 import dev.muster.server.health.PeerListCheck;
+import dev.muster.server.health.RejoinCheck;
 import dev.muster.server.history.EventHistory;
 import dev.muster.server.history.Retention;
 import dev.muster.server.http.HttpPorts;
 import dev.muster.server.memory.MemoryMonitor;
 import dev.muster.server.metrics.NodeMetrics;
 import dev.muster.server.peer.PeerCalls;
-import dev.muster.server.raft.Fatal;
-import dev.muster.server.raft.RaftGroupConfig;
-import dev.muster.server.raft.RaftOptions;
 import dev.muster.server.raft.RaftReplica;
+import dev.muster.server.raft.config.RaftGroupConfig;
+import dev.muster.server.raft.config.RaftOptions;
 import dev.muster.server.replica.CatchUp;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.rpc.LocalClients;
@@ -42,6 +41,7 @@ import dev.muster.server.storage.OperatorToken;
 import dev.muster.server.storage.StorageException;
 import dev.muster.server.storage.StorageException.Kind;
 import dev.muster.server.task.EventLoop;
+import dev.muster.server.task.Fatal;
 import dev.muster.server.task.MessageThrottle;
 import dev.muster.server.task.ThreadEventLoop;
 import dev.muster.server.tls.NodeTls;
@@ -128,7 +128,7 @@ public final class MusterServer implements AutoCloseable {
         LOG.info(
                 "the client port is open at {}",
                 new HostPort(rpc.address().getAddress().getHostAddress(), rpc.port()));
-        NodeProbes probes = new NodeProbes(health, () -> Optional.ofNullable(replica));
+        LivenessAndReadiness probes = new LivenessAndReadiness(health, () -> Optional.ofNullable(replica));
         LocalClients clients = new LocalClients(rpc, catchUp);
         this.bridges = Bridges.open(config, rpc, clients);
         warnings.addAll(bridges.warnings());
@@ -288,7 +288,7 @@ public final class MusterServer implements AutoCloseable {
                     fatal);
         } catch (StorageException e) {
             if (e.kind() == Kind.VOTES_LOST
-                    && new MajorityCheck(identity, configuredPeers(), calls::status).othersServe()) {
+                    && new RejoinCheck(identity, configuredPeers(), calls::status).othersServe()) {
                 throw quarantine(e);
             }
             throw e;

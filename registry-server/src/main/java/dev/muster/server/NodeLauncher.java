@@ -3,8 +3,8 @@ package dev.muster.server;
 
 import dev.muster.server.config.EffectiveConfig;
 import dev.muster.server.config.ExitCode;
-import dev.muster.server.raft.Fatal;
 import dev.muster.server.storage.StorageException;
+import dev.muster.server.task.Fatal;
 import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.util.Optional;

@@ -15,7 +15,7 @@ enum Area {
     CLIENTS("registry-client|integrations|examples|tests/lease|tests/languages"),
     INSTALLATION("deploy|registry-planner"),
     TOOLS("modules|muster/cli|muster/docs|tests/checks|tests/sites|gate|test-support|benchmarks"),
-    CONSENSUS("server/raft|cluster-tests(?!.*/tests/(memory|console)/)"),
+    CONSENSUS("server/(raft|leadership)|cluster-tests(?!.*/tests/(memory|console)/)"),
     SERVER("src");
 
     private final Pattern directories;

@@ -10,7 +10,7 @@ import dev.muster.core.event.EventRecord;
 import dev.muster.core.log.EntryCodec;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Stamp;
-import dev.muster.server.raft.RaftGroupConfig;
+import dev.muster.server.raft.config.RaftGroupConfig;
 import dev.muster.server.replica.AppliedEntry;
 import dev.muster.server.replica.Failures;
 import dev.muster.server.replica.Leadership;

@@ -2,7 +2,7 @@
 package dev.muster.server.health;
 
 import dev.muster.server.metrics.LinkFault;
-import dev.muster.server.raft.CommitStall;
+import dev.muster.server.raft.replication.CommitStall;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.health;
 
-import dev.muster.server.health.MemberProbe.Probe;
+import dev.muster.server.health.MemberHealthCheck.Probe;
 import dev.muster.server.metrics.LinkFault;
-import dev.muster.server.raft.PingReply;
+import dev.muster.server.raft.gossip.PingReply;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.Replica;
 import dev.muster.v1.StatusResponse;
@@ -50,11 +50,11 @@ final class PeerMonitor {
     private final Function<Peer, CompletableFuture<PingReply>> raftPings;
     private final Map<Peer, Observations> members = new ConcurrentHashMap<>();
 
-    private final MemberProbe clientPorts;
-    private final MemberProbe raftPorts;
-    private final MemberProbe largePackets;
-    private final MemberProbe packetLoss;
-    private final MemberProbe logReplication;
+    private final MemberHealthCheck clientPorts;
+    private final MemberHealthCheck raftPorts;
+    private final MemberHealthCheck largePackets;
+    private final MemberHealthCheck packetLoss;
+    private final MemberHealthCheck logReplication;
 
     /**
      * Creates a monitor that has not run yet.
@@ -74,7 +74,7 @@ final class PeerMonitor {
         this.statusAt = statusAt;
         this.raftPings = raftPings;
         String self = replica.node();
-        this.clientPorts = new MemberProbe(
+        this.clientPorts = new MemberHealthCheck(
                 "HOST_GREY",
                 new Probe(
                         this::requestStatus,
@@ -83,7 +83,7 @@ final class PeerMonitor {
                         this::statusInterval),
                 this::isLeader,
                 report);
-        this.raftPorts = new MemberProbe(
+        this.raftPorts = new MemberHealthCheck(
                 "LINK_DOWN",
                 new Probe(
                         this::ping,
@@ -91,7 +91,7 @@ final class PeerMonitor {
                         peer -> self + " reaches " + raftPort(peer) + " again"),
                 () -> true,
                 report);
-        this.largePackets = new MemberProbe(
+        this.largePackets = new MemberHealthCheck(
                 "LINK_MTU",
                 new Probe(
                         largePings,
@@ -101,7 +101,7 @@ final class PeerMonitor {
                         peer -> LARGE_PING_INTERVAL),
                 () -> true,
                 report);
-        this.packetLoss = new MemberProbe(
+        this.packetLoss = new MemberHealthCheck(
                 "LINK_LOSSY",
                 new Probe(
                         this::checkRoundTrips,
@@ -109,7 +109,7 @@ final class PeerMonitor {
                         peer -> "answers to " + self + " from " + raftPort(peer) + " are in time"),
                 () -> true,
                 report);
-        this.logReplication = new MemberProbe(
+        this.logReplication = new MemberHealthCheck(
                 "LOG_STALLED",
                 new Probe(
                         this::checkLog,

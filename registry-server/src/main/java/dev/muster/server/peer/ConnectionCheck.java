@@ -2,7 +2,7 @@
 package dev.muster.server.peer;
 
 import dev.muster.server.peer.ChannelPool.PooledChannel;
-import dev.muster.server.peer.PortProbes.Outcome;
+import dev.muster.server.peer.ClientPortTester.Outcome;
 import dev.muster.server.task.Platform;
 import java.time.Duration;
 import java.util.HashMap;
@@ -36,7 +36,7 @@ final class ConnectionCheck {
 
     private final ChannelPool pool;
     private final String address;
-    private final PortProbes probes;
+    private final ClientPortTester probes;
     private final Platform platform;
     private final Runnable onUnreachable;
     private final Map<PooledChannel, Silence> silences = new HashMap<>();
@@ -52,7 +52,7 @@ final class ConnectionCheck {
             ChannelPool pool, String address, NodeConnector connector, Platform platform, Runnable onUnreachable) {
         this.pool = pool;
         this.address = address;
-        this.probes = new PortProbes(connector);
+        this.probes = new ClientPortTester(connector);
         this.platform = platform;
         this.onUnreachable = onUnreachable;
     }

@@ -82,7 +82,8 @@ public final class LeaderLink implements Freshness.LeaderConfirm, ReplicaListene
      */
     public void prepareFor(String address) {
         ChannelPool.Lease lease = take(address);
-        var unused = new PortProbes(connector).on(lease.channel()).whenComplete((outcome, failure) -> lease.close());
+        var unused =
+                new ClientPortTester(connector).on(lease.channel()).whenComplete((outcome, failure) -> lease.close());
     }
 
     /** Returns the deadline for a call on one of the channels. */

@@ -2,7 +2,7 @@
 package dev.muster.server.peer;
 
 import dev.muster.internal.v1.PortComplaint;
-import dev.muster.server.peer.PortProbes.Outcome;
+import dev.muster.server.peer.ClientPortTester.Outcome;
 import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.task.Platform;
@@ -29,7 +29,7 @@ final class LeaderPortProbe {
     private record Doubt(long term, long nanos) {}
 
     private final Replica replica;
-    private final PortProbes probes;
+    private final ClientPortTester probes;
     private final Platform platform;
     private final ReachedMembers reached;
     private final LoadAwareTicks ticks;
@@ -43,7 +43,7 @@ final class LeaderPortProbe {
 
     LeaderPortProbe(Replica replica, NodeConnector connector, Platform platform) {
         this.replica = replica;
-        this.probes = new PortProbes(connector);
+        this.probes = new ClientPortTester(connector);
         this.platform = platform;
         this.reached = new ReachedMembers(replica, probes);
         this.ticks = new LoadAwareTicks(platform, TICK, this::tick);

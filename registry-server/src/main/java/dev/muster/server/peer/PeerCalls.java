@@ -152,7 +152,7 @@ public final class PeerCalls implements PeerDiscovery, EventPeers, AutoCloseable
      */
     public CompletableFuture<Optional<StatusResponse>> statusUnlessSilent(String address) {
         return call(address, this::requestStatus, failure -> failure).handle((status, failure) -> {
-            if (failure != null && !PortProbes.isSilence(Status.fromThrowable(failure))) {
+            if (failure != null && !ClientPortTester.isSilence(Status.fromThrowable(failure))) {
                 throw new ReplicaException(Statuses.error(failure));
             }
             return Optional.ofNullable(status);

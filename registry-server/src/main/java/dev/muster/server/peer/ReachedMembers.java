@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.peer;
 
-import dev.muster.server.peer.PortProbes.Outcome;
+import dev.muster.server.peer.ClientPortTester.Outcome;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.Replica;
 import java.time.Duration;
@@ -18,10 +18,10 @@ final class ReachedMembers {
     private record Probe(CompletableFuture<Outcome> outcome, long started) {}
 
     private final Replica replica;
-    private final PortProbes probes;
+    private final ClientPortTester probes;
     private final Map<Peer, Probe> newest = new HashMap<>();
 
-    ReachedMembers(Replica replica, PortProbes probes) {
+    ReachedMembers(Replica replica, ClientPortTester probes) {
         this.replica = replica;
         this.probes = probes;
     }

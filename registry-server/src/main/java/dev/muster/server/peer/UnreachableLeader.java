@@ -56,7 +56,7 @@ public final class UnreachableLeader implements ReplicaListener {
     public UnreachableLeader(Replica replica, NodeConnector connector, Platform platform) {
         this.replica = replica;
         this.platform = platform;
-        this.reached = new ReachedMembers(replica, new PortProbes(connector));
+        this.reached = new ReachedMembers(replica, new ClientPortTester(connector));
         this.ticks = new LoadAwareTicks(platform, TICK, this::tick);
     }
 

@@ -15,6 +15,12 @@ import dev.muster.server.leadership.LeadershipController;
 import dev.muster.server.leadership.StepDownReason;
 import dev.muster.server.memory.LeaderQuota;
 import dev.muster.server.metrics.RaftMetrics;
+import dev.muster.server.raft.config.RaftGroupConfig;
+import dev.muster.server.raft.config.RaftOptions;
+import dev.muster.server.raft.gossip.PingReply;
+import dev.muster.server.raft.leader.GroupAdmin;
+import dev.muster.server.raft.log.WriteGate;
+import dev.muster.server.raft.replication.CommitStall;
 import dev.muster.server.raft.transport.PingTopic;
 import dev.muster.server.replica.Failures;
 import dev.muster.server.replica.Leadership;
@@ -26,6 +32,7 @@ import dev.muster.server.replica.ReplicaListener;
 import dev.muster.server.replica.StateHashAt;
 import dev.muster.server.storage.DataFolder;
 import dev.muster.server.storage.StorageException;
+import dev.muster.server.task.Fatal;
 import dev.muster.v1.Reason;
 import dev.muster.v1.Result;
 import dev.muster.v1.StatusResponse;
@@ -48,8 +55,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The {@link Replica} on Apache Ratis. It passes each call to one of its {@link ReplicaComponents}: {@link GroupCommit} appends commands to
- * the log, {@link QuorumContact} confirms the leadership for reads, {@link GroupAdmin} changes the members, and the {@link
+ * The {@link Replica} on Apache Ratis. It passes each call to one of its {@link ReplicaComponents}: {@code GroupCommit} appends commands to
+ * the log, {@code LeaderConfirmations} confirms the leadership for reads, {@link GroupAdmin} changes the members, and the {@link
  * LeadershipController} ends the leadership.
  *
  * <p>Thread-safe. Log entries are applied on a thread of Ratis.
@@ -146,7 +153,7 @@ public final class RaftReplica implements Replica {
                     ? Optional.of("no leader is known")
                     : parts.followerReadiness.notReadyReason();
         }
-        return parts.quorumContact.unconfirmedNanos() <= parts.timeouts.max().toNanos()
+        return parts.confirmations.unconfirmedNanos() <= parts.timeouts.max().toNanos()
                 ? Optional.empty()
                 : Optional.of("no majority confirms that it leads");
     }
@@ -198,7 +205,7 @@ public final class RaftReplica implements Replica {
         if (!leadership().leads()) {
             return CompletableFuture.failedFuture(parts.leadership.notLeaderError());
         }
-        CompletableFuture<Void> barrier = parts.quorumContact.barrier();
+        CompletableFuture<Void> barrier = parts.confirmations.barrier();
         parts.checks.checkSoon();
         return barrier;
     }
@@ -290,7 +297,7 @@ public final class RaftReplica implements Replica {
 
     /** Passes the reports about damaged entries and the leadership since the start to the event log, which must not block. */
     public void reportFaultsTo(Consumer<String> eventLog) {
-        parts.faultReports.sendTo(eventLog);
+        parts.reports.sendTo(eventLog);
     }
 
     @Override

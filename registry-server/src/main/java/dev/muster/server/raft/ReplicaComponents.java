@@ -5,7 +5,47 @@ import dev.muster.server.leadership.LeadershipController;
 import dev.muster.server.leadership.StepDownReason;
 import dev.muster.server.memory.HeapShortage;
 import dev.muster.server.metrics.RaftMetrics;
+import dev.muster.server.raft.background.BackgroundTasks;
+import dev.muster.server.raft.background.BoundedClose;
+import dev.muster.server.raft.background.CheckTimer;
+import dev.muster.server.raft.background.ReplicaReports;
+import dev.muster.server.raft.config.PeerAddresses;
+import dev.muster.server.raft.config.RaftGroupConfig;
+import dev.muster.server.raft.config.RaftOptions;
+import dev.muster.server.raft.election.Candidacy;
+import dev.muster.server.raft.election.ElectionTurns;
+import dev.muster.server.raft.election.LeaderLivenessProbe;
+import dev.muster.server.raft.election.PeerViews;
+import dev.muster.server.raft.election.SilentLeader;
+import dev.muster.server.raft.gossip.MemberGossip;
+import dev.muster.server.raft.leader.CongestedLeader;
+import dev.muster.server.raft.leader.GroupAdmin;
+import dev.muster.server.raft.leader.LeaderChecks;
+import dev.muster.server.raft.leader.LeadershipTracker;
+import dev.muster.server.raft.leader.MemberReplies;
+import dev.muster.server.raft.leader.RatisLeader;
+import dev.muster.server.raft.leader.ReplicaWatchdog;
+import dev.muster.server.raft.log.DamagedCopies;
+import dev.muster.server.raft.log.EntryVerifier;
+import dev.muster.server.raft.log.GroupCommit;
+import dev.muster.server.raft.log.LogSyncTimes;
+import dev.muster.server.raft.log.LogWriter;
+import dev.muster.server.raft.replication.CommitProgress;
+import dev.muster.server.raft.replication.LeaderConfirmations;
+import dev.muster.server.raft.rpc.FollowerReadiness;
+import dev.muster.server.raft.rpc.LogDivergence;
+import dev.muster.server.raft.rpc.PeerRpc;
+import dev.muster.server.raft.rpc.PeerRpcType;
+import dev.muster.server.raft.rpc.RatisProperties;
+import dev.muster.server.raft.snapshot.SnapshotReceiver;
+import dev.muster.server.raft.state.RegistryStateMachine;
+import dev.muster.server.raft.state.SnapshotScheduler;
+import dev.muster.server.raft.state.StateWaiters;
+import dev.muster.server.raft.timeout.ElectionTimeouts;
+import dev.muster.server.raft.timeout.FailoverTimings;
+import dev.muster.server.raft.timeout.HeartbeatTimes;
 import dev.muster.server.raft.transport.PeerConnector;
+import dev.muster.server.raft.transport.PeerLinkFactory;
 import dev.muster.server.raft.transport.PeerServer;
 import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.LocatedState;
@@ -14,6 +54,7 @@ import dev.muster.server.replica.ReplicaListener;
 import dev.muster.server.replica.ReplicaListeners;
 import dev.muster.server.storage.DataFolder;
 import dev.muster.server.storage.Identity;
+import dev.muster.server.task.Fatal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
@@ -52,14 +93,14 @@ final class ReplicaComponents {
 
     final ReplicaFiles files;
     final ReplicaListeners listeners = new ReplicaListeners();
-    final FaultReports faultReports = new FaultReports();
+    final ReplicaReports reports = new ReplicaReports();
     final BackgroundTasks tasks;
     final CheckTimer checks;
     final ElectionTimeouts timeouts;
     final StateWaiters waiters;
     final LeadershipTracker leadership;
     final RegistryStateMachine stateMachine;
-    final QuorumContact quorumContact;
+    final LeaderConfirmations confirmations;
     final GroupCommit groupCommit;
     final SnapshotScheduler snapshotScheduler;
     final FollowerReadiness followerReadiness;
@@ -67,7 +108,7 @@ final class ReplicaComponents {
     final RaftServer.Division division;
     final GroupAdmin admin;
     final MemberReplies members;
-    final MemberPings pings;
+    final MemberGossip pings;
     final LeadershipController controller;
     final Candidacy candidacy;
 
@@ -114,8 +155,8 @@ final class ReplicaComponents {
         this.waiters = new StateWaiters(config.clusterId(), this::located);
         this.leadership = new LeadershipTracker(
                 config, selfId, addresses, tasks, listeners, this::division, this::leadershipDependencies);
-        DamagedCopies damagedCopies = new DamagedCopies(
-                new DamageRemedies(), verifier, timeouts, System::nanoTime, faultReports::error, fatal);
+        DamagedCopies damagedCopies =
+                new DamagedCopies(new DamageRemedies(), verifier, timeouts, System::nanoTime, reports::error, fatal);
         this.stateMachine = new RegistryStateMachine(
                 config.clusterId(),
                 RaftGroupConfig.GROUP,
@@ -125,7 +166,7 @@ final class ReplicaComponents {
                 fatal,
                 metrics,
                 new StateMachineEvents(listeners, waiters, leadership, checks, heapShortage, files, tasks, fatal));
-        this.quorumContact = new QuorumContact(
+        this.confirmations = new LeaderConfirmations(
                 selfId, () -> division().getRaftConf(), System::nanoTime, leadership.notLeaderError());
         this.groupCommit = new GroupCommit(
                 config.clusterId(),
@@ -150,16 +191,16 @@ final class ReplicaComponents {
         this.server = buildServer(damagedCopies);
         this.division = server.getDivision(groupId);
         this.admin = new GroupAdmin(server, division, leadership, listeners, addresses, timeouts);
-        this.members = new MemberReplies(node, leadership, quorumContact, admin, timeouts);
-        this.pings = new MemberPings(connector, members::others);
+        this.members = new MemberReplies(node, leadership, confirmations, admin, timeouts);
+        this.pings = new MemberGossip(connector, members::others);
         RatisLeader leader = new RatisLeader(division.getInfo(), admin, members, pings, timeouts);
         listeners.add(leader);
         this.controller =
-                new LeadershipController(node, leader, options.electionTimeoutMax(), System::nanoTime, faultReports);
+                new LeadershipController(node, leader, options.electionTimeoutMax(), System::nanoTime, reports);
         this.candidacy = new Candidacy(server, division, turns, controller::abstains);
         this.watchdog = new ReplicaWatchdog(
                 division,
-                quorumContact,
+                confirmations,
                 problem -> controller.stepDown(StepDownReason.LOST_QUORUM, problem),
                 tasks,
                 failoverTimings,
@@ -172,7 +213,7 @@ final class ReplicaComponents {
                 commits,
                 timeouts.congestion(),
                 new CongestedLeader(node, options.electionTimeoutMax(), timeouts.congestion(), System::nanoTime),
-                quorumContact,
+                confirmations,
                 members,
                 pings,
                 controller);
@@ -194,7 +235,7 @@ final class ReplicaComponents {
                         turns,
                         timeouts,
                         PeerLinkFactory.parseAddress(config.listenAddress()),
-                        quorumContact,
+                        confirmations,
                         PeerLinkFactory.create(timeouts, addresses, connector),
                         files.newVoteStore(),
                         failoverTimings,
@@ -352,7 +393,7 @@ final class ReplicaComponents {
 
     private LeadershipTracker.Dependencies leadershipDependencies() {
         return new LeadershipTracker.Dependencies(
-                quorumContact, groupCommit, () -> located().state(), failoverTimings);
+                confirmations, groupCommit, () -> located().state(), failoverTimings);
     }
 
     private final class DamageRemedies implements DamagedCopies.Node {

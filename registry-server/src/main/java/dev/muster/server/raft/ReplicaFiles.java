@@ -6,6 +6,8 @@ import dev.muster.server.raft.preflight.MetadataPreflight;
 import dev.muster.server.raft.preflight.StoragePreflight;
 import dev.muster.server.raft.preflight.VoteRecord;
 import dev.muster.server.raft.preflight.VoteStore;
+import dev.muster.server.raft.snapshot.RestoreBootstrap;
+import dev.muster.server.raft.snapshot.SnapshotStore;
 import dev.muster.server.replica.LocatedState;
 import dev.muster.server.storage.DataFolder;
 import dev.muster.server.storage.DurableMark;

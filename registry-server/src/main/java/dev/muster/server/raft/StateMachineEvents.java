@@ -4,8 +4,14 @@ package dev.muster.server.raft;
 import dev.muster.core.RegistryState;
 import dev.muster.core.event.EventRecord;
 import dev.muster.server.memory.HeapShortage;
+import dev.muster.server.raft.background.BackgroundTasks;
+import dev.muster.server.raft.background.CheckTimer;
+import dev.muster.server.raft.leader.LeadershipTracker;
+import dev.muster.server.raft.state.RegistryStateMachine;
+import dev.muster.server.raft.state.StateWaiters;
 import dev.muster.server.replica.AppliedEntry;
 import dev.muster.server.replica.ReplicaListeners;
+import dev.muster.server.task.Fatal;
 import java.io.IOException;
 import java.util.List;
 

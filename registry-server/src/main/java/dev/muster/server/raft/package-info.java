@@ -1,6 +1,6 @@
 /**
- * The replica on Apache Ratis. Only this package uses Ratis. Where its code works around a fault of Ratis, a comment
- * names the fault. Start here: {@link dev.muster.server.raft.RaftReplica}.
+ * The replica on Apache Ratis. Only this package and those below it use Ratis. Where their code works around a fault of Ratis,
+ * a comment names the fault. This package only composes the others. Start here: {@link dev.muster.server.raft.RaftReplica}.
  */
 @NullMarked
 package dev.muster.server.raft;

@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the streams of clients while this node is {@linkplain MajorityContact cut off}, so that they continue at another node. Each
+ * Ends the streams of clients while this node is {@linkplain PartitionDetector cut off}, so that they continue at another node. Each
  * stream is served for some time first. If no node has a majority, a client therefore still receives its lists, and it goes from node
  * to node slowly. Thread-safe.
  */
@@ -25,17 +25,17 @@ public final class PartitionStreamCloser {
 
     private static final Error CUT_OFF = Statuses.error(
             Reason.REASON_UNAVAILABLE,
-            "this node has had no contact with a majority for " + MajorityContact.LIMIT.toSeconds()
+            "this node has had no contact with a majority for " + PartitionDetector.LIMIT.toSeconds()
                     + " s or more, so its state may be old; continue at another node");
 
-    private final MajorityContact contact;
+    private final PartitionDetector contact;
     private final LongSupplier nanos;
     private final Set<Stay> stays = new LinkedHashSet<>();
     /** True at first, so that a slow start is not logged. Confined to the thread of {@link #check}. */
     private boolean wasCutOff = true;
 
     /** {@code nanos} is a monotonic clock. */
-    public PartitionStreamCloser(MajorityContact contact, LongSupplier nanos) {
+    public PartitionStreamCloser(PartitionDetector contact, LongSupplier nanos) {
         this.contact = contact;
         this.nanos = nanos;
     }

@@ -7,7 +7,7 @@ import dev.muster.bridge.Contact;
 import dev.muster.bridge.View;
 import dev.muster.core.RegistryState;
 import dev.muster.server.replica.CatchUp;
-import dev.muster.server.replica.MajorityContact;
+import dev.muster.server.replica.PartitionDetector;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.rpc.access.Caller;
 import dev.muster.server.rpc.access.LocalCaller;
@@ -22,7 +22,7 @@ public final class LocalClients {
     private final LocalCalls calls;
     private final LocalReads reads;
     private final CatchUp catchUp;
-    private final MajorityContact contact;
+    private final PartitionDetector contact;
 
     /**
      * Clients are refused until the node has caught up. From then on they receive its state however old it is: without an
@@ -92,7 +92,7 @@ public final class LocalClients {
         @Override
         public Contact contact() {
             Duration silence = contact.silence();
-            return new Contact(silence, MajorityContact.isCutOffAfter(silence));
+            return new Contact(silence, PartitionDetector.isCutOffAfter(silence));
         }
 
         @Override

@@ -12,7 +12,7 @@ import dev.muster.server.peer.LeaderLink;
 import dev.muster.server.peer.LeaderLocator;
 import dev.muster.server.peer.NodeConnector;
 import dev.muster.server.peer.ThoroughProbes;
-import dev.muster.server.replica.MajorityContact;
+import dev.muster.server.replica.PartitionDetector;
 import dev.muster.server.replica.PartitionStreamCloser;
 import dev.muster.server.rpc.access.AccessDryRun;
 import dev.muster.server.rpc.access.AccessInterceptor;
@@ -78,7 +78,7 @@ public final class RpcServices {
     private final RequestRates rates;
     private final AccessDryRun dryRun;
     private final LocalReads localReads;
-    private final MajorityContact contact;
+    private final PartitionDetector contact;
     private final PartitionStreamCloser streamCloser;
     private final MethodRegistry methods;
 
@@ -109,7 +109,7 @@ public final class RpcServices {
         this.rates = new RequestRates(config.requestsPerSecond(), platform::nanos, metrics.calls()::onLimited);
         this.dryRun = new AccessDryRun(platform::epochMillis);
         this.localReads = new LocalReads(node.info().node(), authenticator, certificates, rates, dryRun);
-        this.contact = new MajorityContact(platform::nanos);
+        this.contact = new PartitionDetector(platform::nanos);
         this.streamCloser = new PartitionStreamCloser(contact, platform::nanos);
         metrics.memory().follow(budget);
         methods.add(healthReporter.service(), new ThoroughProbes(platform));
@@ -251,7 +251,7 @@ public final class RpcServices {
     }
 
     /** Knows whether this node is cut off from the majority. */
-    MajorityContact contact() {
+    PartitionDetector contact() {
         return contact;
     }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc;
 
-import dev.muster.server.replica.MajorityContact;
+import dev.muster.server.replica.PartitionDetector;
 import dev.muster.server.replica.PartitionStreamCloser;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -33,13 +33,13 @@ final class XdsConnections implements ServerInterceptor {
     /** A client that finds no other node has no stream for a few seconds, and cannot follow further services meanwhile. */
     static final Duration STAY = Duration.ofSeconds(30);
 
-    private final MajorityContact contact;
+    private final PartitionDetector contact;
     private final PartitionStreamCloser streamCloser;
     private final ConnectionRefusals refusals;
     /** All connections of the port, because the first call shows only later which of them are for xDS. */
     private final Map<SocketAddress, Channel> connections = new ConcurrentHashMap<>();
 
-    XdsConnections(MajorityContact contact, PartitionStreamCloser streamCloser, ConnectionRefusals refusals) {
+    XdsConnections(PartitionDetector contact, PartitionStreamCloser streamCloser, ConnectionRefusals refusals) {
         this.contact = contact;
         this.streamCloser = streamCloser;
         this.refusals = refusals;

@@ -5,7 +5,7 @@ import dev.muster.core.EpochPosition;
 import dev.muster.core.RegistryState;
 import dev.muster.internal.v1.IdentifyResponse;
 import dev.muster.server.backup.BackupFolders;
-import dev.muster.server.raft.StoredEpoch;
+import dev.muster.server.raft.snapshot.StoredEpoch;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.standby.StandbySite.Answer;

@@ -10,7 +10,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 
 /** The members of a group by name. {@code previous} is empty except during a change. */
-record Configuration(List<String> current, List<String> previous) implements RaftConfiguration {
+public record Configuration(List<String> current, List<String> previous) implements RaftConfiguration {
     @Override
     public RaftPeer getPeer(RaftPeerId id, RaftPeerRole... roles) {
         return current.contains(id.toString()) || previous.contains(id.toString()) ? peer(id.toString()) : null;

@@ -5,6 +5,7 @@ import com.google.protobuf.CodedInputStream;
 import dev.muster.core.log.EntryCodec;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Stamp;
+import dev.muster.server.raft.config.RaftGroupConfig;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -19,12 +20,12 @@ import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /** Creates and damages the log entry that registers one instance. */
-final class Entries {
+public final class Entries {
     static final String ID = "the-damaged-instance";
 
     private Entries() {}
 
-    static byte[] intact(long term) {
+    public static byte[] intact(long term) {
         Command command = RaftGroupFixture.register("orders", ID).toBuilder()
                 .setStamp(Stamp.newBuilder().setTerm(term))
                 .build();
@@ -32,13 +33,13 @@ final class Entries {
                 .toByteArray();
     }
 
-    static byte[] damaged(long term) {
+    public static byte[] damaged(long term) {
         byte[] entry = intact(term);
         damage(entry);
         return entry;
     }
 
-    static LogEntryProto at(long index, byte[] data) {
+    public static LogEntryProto at(long index, byte[] data) {
         return LogEntryProto.newBuilder()
                 .setTerm(1)
                 .setIndex(index)

@@ -7,18 +7,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Creates stubs of Ratis interfaces that implement only some methods. */
-final class Fake {
+public final class Fake {
     private Fake() {}
 
     /** The implementation of a method. */
     @FunctionalInterface
-    interface Method {
+    public interface Method {
         @Nullable
         Object call(Object[] arguments) throws Exception;
     }
 
     /** Creates an object that implements the interfaces with these methods, by name. Calls of other methods fail. */
-    static Object of(Map<String, Method> methods, Class<?>... types) {
+    public static Object of(Map<String, Method> methods, Class<?>... types) {
         return Proxy.newProxyInstance(
                 Fake.class.getClassLoader(),
                 types,

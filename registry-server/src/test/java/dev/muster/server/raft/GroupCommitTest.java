@@ -10,6 +10,8 @@ import dev.muster.core.apply.CommandResult;
 import dev.muster.core.log.EntryCodec;
 import dev.muster.core.log.MalformedEntryException;
 import dev.muster.internal.v1.Command;
+import dev.muster.server.raft.log.Batch;
+import dev.muster.server.raft.log.GroupCommit;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.v1.Instance;
 import dev.muster.v1.Reason;

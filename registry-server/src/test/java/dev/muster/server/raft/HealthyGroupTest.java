@@ -12,6 +12,7 @@ import dev.muster.internal.v1.Barrier;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Stamp;
 import dev.muster.server.Hang;
+import dev.muster.server.raft.log.GroupCommit;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.ReplicaListener;
 import dev.muster.v1.Reason;

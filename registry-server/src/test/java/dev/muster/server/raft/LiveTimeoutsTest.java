@@ -4,6 +4,9 @@ package dev.muster.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.server.raft.timeout.ElectionTimeouts;
+import dev.muster.server.raft.timeout.LiveTimeouts;
+import dev.muster.server.raft.timeout.PauseTolerance;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.server.Hang;
+import dev.muster.server.raft.replication.AppendBackoff;
+import dev.muster.server.raft.replication.PeerAppender;
 import dev.muster.server.raft.transport.Frame;
+import dev.muster.server.raft.transport.PeerLinkFactory;
 import dev.muster.server.raft.transport.PeerSecurity;
 import dev.muster.server.raft.transport.PeerServer;
 import dev.muster.server.replica.Peer;

@@ -11,6 +11,8 @@ import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Genesis;
 import dev.muster.server.Hang;
 import dev.muster.server.metrics.NodeMetrics;
+import dev.muster.server.raft.config.RaftGroupConfig;
+import dev.muster.server.raft.config.RaftOptions;
 import dev.muster.server.raft.transport.PeerSecurity;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.storage.DataFolder;

@@ -9,6 +9,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.muster.server.Hang;
 import dev.muster.server.membership.MemberChanges;
+import dev.muster.server.raft.config.RaftOptions;
+import dev.muster.server.raft.state.StateHashHistory;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.StateHashAt;

@@ -9,6 +9,7 @@ import com.google.protobuf.CodedInputStream;
 import dev.muster.core.RegistryState;
 import dev.muster.server.Hang;
 import dev.muster.server.raft.preflight.StoragePreflight;
+import dev.muster.server.raft.state.Recovery;
 import dev.muster.server.replica.Failures;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.storage.DataFolder;

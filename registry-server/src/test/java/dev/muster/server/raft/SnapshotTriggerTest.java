@@ -3,6 +3,8 @@ package dev.muster.server.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.server.raft.config.RaftOptions;
+import dev.muster.server.raft.snapshot.SnapshotTrigger;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 

@@ -9,7 +9,7 @@ import dev.muster.server.health.NodeHealth;
 import dev.muster.server.history.EventHistory;
 import dev.muster.server.metrics.NodeMetrics;
 import dev.muster.server.peer.PeerCalls;
-import dev.muster.server.replica.MajorityContact;
+import dev.muster.server.replica.PartitionDetector;
 import dev.muster.server.replica.PartitionStreamCloser;
 import dev.muster.server.replica.Replicas;
 import dev.muster.server.replica.ScriptedReplica;
@@ -93,7 +93,7 @@ final class CutOffStreamsTest {
         loop.advance(Duration.ofSeconds(10));
 
         replica.losesReadiness("no leader is known");
-        loop.advance(MajorityContact.LIMIT.minus(MARGIN));
+        loop.advance(PartitionDetector.LIMIT.minus(MARGIN));
         assertThat(watch.ended).isNotDone();
         loop.advance(MARGIN.multipliedBy(2));
 
@@ -107,7 +107,7 @@ final class CutOffStreamsTest {
 
         for (int election = 0; election < 3; election++) {
             replica.losesReadiness("no leader is known");
-            loop.advance(MajorityContact.LIMIT.minus(MARGIN));
+            loop.advance(PartitionDetector.LIMIT.minus(MARGIN));
             replica.regainsReadiness();
             loop.advance(MARGIN);
         }
@@ -171,7 +171,7 @@ final class CutOffStreamsTest {
 
     private void cutOff() {
         replica.losesReadiness("no leader is known");
-        loop.advance(MajorityContact.LIMIT.plus(MARGIN));
+        loop.advance(PartitionDetector.LIMIT.plus(MARGIN));
     }
 
     private TestStream<WatchRequest, WatchResponse> watch() {

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.muster.bridge.IoThreads;
 import dev.muster.memory.MemoryBudget;
 import dev.muster.server.Hang;
-import dev.muster.server.replica.MajorityContact;
+import dev.muster.server.replica.PartitionDetector;
 import dev.muster.server.replica.PartitionStreamCloser;
 import dev.muster.v1.WatchGrpc;
 import dev.muster.v1.WatchRequest;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 /** Real connections in virtual time. A service that echoes stands for xDS. */
 final class XdsConnectionsTest {
     private final AtomicLong nanos = new AtomicLong();
-    private final MajorityContact contact = new MajorityContact(nanos::get);
+    private final PartitionDetector contact = new PartitionDetector(nanos::get);
     private final PartitionStreamCloser streamCloser = new PartitionStreamCloser(contact, nanos::get);
     private final IoThreads thread = new IoThreads("test", 1);
     private volatile boolean ready = true;
@@ -143,7 +143,7 @@ final class XdsConnectionsTest {
 
     private void cutOff() {
         ready = false;
-        advance(MajorityContact.LIMIT);
+        advance(PartitionDetector.LIMIT);
     }
 
     private void advance(Duration time) {

@@ -6,7 +6,7 @@ import dev.muster.core.apply.EntryOutcome;
 import dev.muster.core.apply.UnknownLevelException;
 import dev.muster.core.log.EntryCodec;
 import dev.muster.core.log.MalformedEntryException;
-import dev.muster.server.raft.RaftGroupConfig;
+import dev.muster.server.raft.config.RaftGroupConfig;
 import dev.muster.server.replica.AppliedEntry;
 import dev.muster.server.replica.LocatedState;
 import dev.muster.server.replica.ReplicaListener;

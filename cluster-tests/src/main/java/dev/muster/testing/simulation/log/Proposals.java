@@ -7,7 +7,7 @@ import dev.muster.core.apply.EntryOutcome;
 import dev.muster.core.log.EntryCodec;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Stamp;
-import dev.muster.server.raft.RaftGroupConfig;
+import dev.muster.server.raft.config.RaftGroupConfig;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.v1.Reason;
 import java.util.ArrayDeque;

@@ -4,7 +4,7 @@ package dev.muster.testing.simulation.log;
 import com.google.protobuf.ByteString;
 import dev.muster.core.RegistryState;
 import dev.muster.core.snapshot.SnapshotCodec;
-import dev.muster.server.raft.RaftGroupConfig;
+import dev.muster.server.raft.config.RaftGroupConfig;
 import dev.muster.server.replica.LocatedState;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -14,7 +14,7 @@ import dev.muster.server.history.Retention;
 import dev.muster.server.leadership.StepDownReason;
 import dev.muster.server.metrics.NodeMetrics;
 import dev.muster.server.peer.PeerCalls;
-import dev.muster.server.raft.RaftGroupConfig;
+import dev.muster.server.raft.config.RaftGroupConfig;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.rpc.RpcConfig;
 import dev.muster.server.rpc.RpcServices;

@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.raft.election;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.function.CheckedSupplier;
+
+/**
+ * Keeps two nodes that miss their leader at the same moment from splitting the votes. In Ratis each grants the other's
+ * pre-vote, and both then wait a whole timeout for the silent third node. Here a node either stands or supports another
+ * one, for a short time. Real votes are never affected. Thread-safe.
+ */
+public final class ElectionTurns {
+    /** Longer than the way from a pre-vote to a vote, and shorter than the time between two rounds of a candidate. */
+    private final long turn;
+
+    private final LongSupplier nanos;
+
+    @GuardedBy("this")
+    private TermIndex ownLog = TermIndex.INITIAL_VALUE;
+
+    @GuardedBy("this")
+    private long asksUntil;
+
+    @GuardedBy("this")
+    private long standsUntil;
+
+    @GuardedBy("this")
+    private long supportsUntil;
+
+    @GuardedBy("this")
+    private long deniesUntil;
+
+    private volatile long comparedTerm;
+    private volatile long keepsLogUntil;
+
+    public ElectionTurns(Duration electionTimeout, LongSupplier nanos) {
+        this.nanos = nanos;
+        this.turn =
+                Math.min(electionTimeout.toNanos() / 2, Duration.ofMillis(250).toNanos());
+        asksUntil = nanos.getAsLong();
+        standsUntil = asksUntil;
+        supportsUntil = asksUntil;
+        deniesUntil = asksUntil;
+        keepsLogUntil = asksUntil;
+    }
+
+    /** Returns whether this node may begin an election without a pre-vote. */
+    synchronized boolean tryToStand(TermIndex lastEntry) {
+        if (lasts(supportsUntil)) {
+            return false;
+        }
+        ownLog = lastEntry;
+        standsUntil = nanos.getAsLong() + turn;
+        // The first election of a busy process can take several turns to raise the term.
+        deniesUntil = nanos.getAsLong() + 4 * turn;
+        return true;
+    }
+
+    /** Returns whether another node may stand without a pre-vote. This node then does not. */
+    synchronized boolean grantTurn() {
+        if (lasts(deniesUntil)) {
+            return false;
+        }
+        supportsUntil = nanos.getAsLong() + 2 * turn;
+        return true;
+    }
+
+    /** Notes a request of this node. Throws if it must not be sent. */
+    public synchronized void beforeSending(RequestVoteRequestProto request) throws IOException {
+        ownLog = TermIndex.valueOf(request.getCandidateLastEntry());
+        if (!request.getPreVote()) {
+            standsUntil = nanos.getAsLong() + turn;
+        } else if (lasts(supportsUntil)) {
+            throw new IOException("this node has just granted the pre-vote of another one");
+        } else {
+            asksUntil = nanos.getAsLong() + turn;
+        }
+    }
+
+    /** Lets Ratis answer a pre-vote, unless it is the turn of this node. The longer log wins, and then the lower id. */
+    public synchronized RequestVoteReplyProto answerPreVote(
+            RequestVoteRequestProto request, CheckedSupplier<RequestVoteReplyProto, IOException> ratis)
+            throws IOException {
+        boolean isLonger = TermIndex.valueOf(request.getCandidateLastEntry()).compareTo(ownLog) > 0;
+        String self = request.getServerRequest().getReplyId().toStringUtf8();
+        boolean isLower =
+                request.getServerRequest().getRequestorId().toStringUtf8().compareTo(self) < 0;
+        if (!isLonger && (lasts(standsUntil) || (lasts(asksUntil) && !isLower))) {
+            throw new IOException("this node stands for election itself");
+        }
+        RequestVoteReplyProto reply = ratis.get();
+        if (reply.getServerReply().getSuccess()) {
+            supportsUntil = nanos.getAsLong() + turn;
+        }
+        return reply;
+    }
+
+    /** Another follower asks for the end of this log, because it may stand against the leader of this term. */
+    public void onLogComparison(long term) {
+        comparedTerm = term;
+        keepsLogUntil = nanos.getAsLong() + 2 * turn;
+    }
+
+    /** Throws shortly after a comparison: late entries of the former leader would make this node refuse its vote. */
+    public void beforeAppending(long leaderTerm) throws IOException {
+        if (leaderTerm <= comparedTerm && lasts(keepsLogUntil)) {
+            throw new IOException("this node expects an election, and takes no entries for a moment");
+        }
+    }
+
+    private boolean lasts(long until) {
+        return nanos.getAsLong() - until < 0;
+    }
+}

@@ -1,0 +1,192 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.raft.gossip;
+
+import com.google.common.primitives.Longs;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.muster.internal.v1.PeerView;
+import dev.muster.internal.v1.PortComplaint;
+import dev.muster.internal.v1.RestartNotice;
+import dev.muster.server.raft.transport.PeerConnector;
+import dev.muster.server.raft.transport.PingTopic;
+import dev.muster.server.replica.Peer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * Pings the Raft ports of all other members. {@link #run} is called once a second, which keeps idle connections open to
+ * each member: elections need them, see {@link RaftPortPinger}. Health checks use the results. Thread-safe.
+ */
+public final class MemberGossip implements AutoCloseable {
+    /** While the members answer quickly, only one of this many pings tries a new connection. */
+    private static final int PINGS_PER_CONNECT = 5;
+
+    /** A slower answer may have lost a packet. Then this many pings all connect, because more packets show a loss sooner. */
+    private static final Duration QUICK = Duration.ofMillis(150);
+
+    private static final int CONNECTS_AFTER_DELAY = 20;
+
+    /** More than a jumbo frame. */
+    private static final int LARGE_BYTES = 10_000;
+
+    /** So short that a single dead connection does not fail a health check. */
+    private static final Duration LARGE_TIMEOUT = Duration.ofSeconds(3);
+
+    private static final Duration COMPLAINT_TIMEOUT = Duration.ofSeconds(1);
+
+    /** As long as that of an ordinary ping: nodes that have just started answer slowly. */
+    private static final Duration NOTICE_TIMEOUT = Duration.ofSeconds(4);
+
+    /** A timeout discards connections, and new TLS handshakes would add to the congestion. */
+    private static final Duration CONGESTION_TIMEOUT = Duration.ofSeconds(8);
+
+    /** The answer to a ping that was sent at this monotonic time. */
+    public record Answer(long sent, PingReply reply) {}
+
+    @GuardedBy("this")
+    private long runs;
+
+    @GuardedBy("this")
+    private long connectsUntil;
+
+    private final RaftPortPinger ports;
+
+    /** A large ping that is lost blocks its connection, so it must not use those that elections need. */
+    private final PeerConnector largeConnections;
+
+    private final RaftPortPinger largePings;
+    private volatile List<String> reached = List.of();
+    private final Supplier<List<Peer>> others;
+    private final Map<Peer, CompletableFuture<PingReply>> newest = new ConcurrentHashMap<>();
+    private final Map<Peer, Answer> answers = new ConcurrentHashMap<>();
+
+    public MemberGossip(PeerConnector connector, Supplier<List<Peer>> others) {
+        this.ports = new RaftPortPinger(connector);
+        this.largeConnections = new PeerConnector(connector.security());
+        this.largePings = new RaftPortPinger(largeConnections);
+        this.others = others;
+    }
+
+    /** Starts a ping of each member, unless the last one is still waiting for its answer. */
+    public synchronized void run() {
+        List<Peer> members = others.get();
+        newest.keySet().retainAll(members);
+        answers.keySet().retainAll(members);
+        runs++;
+        reached = newest.entrySet().stream()
+                .filter(ping -> wasAnswered(ping.getValue()))
+                .map(ping -> ping.getKey().node())
+                .toList();
+        if (!newest.values().stream().allMatch(MemberGossip::wasQuick)) {
+            connectsUntil = runs + CONNECTS_AFTER_DELAY;
+        }
+        boolean connects = runs < connectsUntil || runs % PINGS_PER_CONNECT == 0;
+        for (Peer member : members) {
+            newest.compute(member, (peer, last) -> {
+                if (last != null && !last.isDone()) {
+                    return last;
+                }
+                return remember(
+                        peer, System.nanoTime(), connects ? connectAndPing(peer) : ports.ping(peer.raftAddress()));
+            });
+        }
+    }
+
+    private CompletableFuture<PingReply> remember(Peer member, long sent, CompletableFuture<PingReply> ping) {
+        var unused = ping.thenAccept(reply -> answers.put(member, new Answer(sent, reply)));
+        return ping;
+    }
+
+    /** The last answer of this member, however old. */
+    public Optional<Answer> lastAnswer(Peer member) {
+        return Optional.ofNullable(answers.get(member));
+    }
+
+    private static boolean wasAnswered(CompletableFuture<PingReply> ping) {
+        return ping.isDone() && !ping.isCompletedExceptionally();
+    }
+
+    private static boolean wasQuick(CompletableFuture<PingReply> ping) {
+        return wasAnswered(ping) && ping.join().roundTrip().compareTo(QUICK) < 0;
+    }
+
+    /** The newest ping of this member, see {@link RaftPortPinger#ping}. */
+    public CompletableFuture<PingReply> newest(Peer member) {
+        return newest.computeIfAbsent(member, this::connectAndPing);
+    }
+
+    /** The names of the members that had answered their pings at the last run. */
+    public List<String> reached() {
+        return reached;
+    }
+
+    /** Sends a ping that needs packets of the full size. Fails if the member does not answer. */
+    public CompletableFuture<?> large(Peer member) {
+        return largePings.ask(member.raftAddress(), PingTopic.LARGE, new byte[LARGE_BYTES], LARGE_TIMEOUT);
+    }
+
+    /** Asks what the member observes now. Empty if the member does not answer, or has an older release. */
+    public CompletableFuture<Optional<PeerView>> view(Peer member, Duration timeout) {
+        return ports.ask(member.raftAddress(), PingTopic.VIEW, new byte[0], timeout)
+                .handle((answer, failure) ->
+                        failure == null ? answer.flatMap(MemberGossip::parseView) : Optional.empty());
+    }
+
+    /** See {@code SilentLeader.Peers#claimTurn}. */
+    public CompletableFuture<Boolean> claimTurn(Peer member, long term, Duration timeout) {
+        return ports.ask(member.raftAddress(), PingTopic.TURN, Longs.toByteArray(term), timeout)
+                .handle((answer, failure) -> failure != null || answer.isEmpty() || answer.get().length == 0);
+    }
+
+    public static Optional<PeerView> parseView(byte[] answer) {
+        try {
+            return Optional.of(PeerView.parseFrom(answer));
+        } catch (InvalidProtocolBufferException damaged) {
+            return Optional.empty();
+        }
+    }
+
+    /** The request may be lost. */
+    public void askToAbstain(Peer member) {
+        var unused = ports.ask(member.raftAddress(), PingTopic.ABSTAIN, new byte[0], CONGESTION_TIMEOUT);
+    }
+
+    public void tellOfCongestion() {
+        tellAll(PingTopic.CONGESTION, new byte[0], CONGESTION_TIMEOUT);
+    }
+
+    /** See {@code BetterLinks}. */
+    public void offerBetterLinks() {
+        tellAll(PingTopic.CONGESTION, new byte[] {1}, CONGESTION_TIMEOUT);
+    }
+
+    public void tellAll(PortComplaint complaint) {
+        tellAll(PingTopic.PORT_COMPLAINT, complaint.toByteArray(), COMPLAINT_TIMEOUT);
+    }
+
+    public void tellAll(RestartNotice notice) {
+        tellAll(PingTopic.RESTART, notice.toByteArray(), NOTICE_TIMEOUT);
+    }
+
+    private void tellAll(PingTopic topic, byte[] content, Duration timeout) {
+        for (Peer member : others.get()) {
+            var unused = ports.ask(member.raftAddress(), topic, content, timeout);
+        }
+    }
+
+    private CompletableFuture<PingReply> connectAndPing(Peer member) {
+        return ports.connectAndPing(member.raftAddress());
+    }
+
+    @Override
+    public void close() {
+        ports.close();
+        largePings.close();
+        largeConnections.close();
+    }
+}

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.raft.leader;
+
+import dev.muster.server.leadership.Evidence;
+import dev.muster.server.raft.replication.CommitProgress.Follower;
+import dev.muster.server.raft.timeout.Congestion;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Detects that the links of a leader are so full that it cannot confirm reads and renewals in time. An election helps only after an offer of
+ * {@code BetterLinks}. Confined to one thread.
+ */
+public final class CongestedLeader {
+    /** {@link Congestion} that was present at the election counts as inherited until there has been none for this time. */
+    static final Duration CALM = Duration.ofMinutes(10);
+
+    private final String self;
+    private final Duration limit;
+    private final Congestion congestion;
+    private final LongSupplier nanos;
+
+    private boolean isNewLeader = true;
+    private long inheritedUntil;
+
+    /** {@code limit} is the longest election timeout as it is configured. */
+    public CongestedLeader(String self, Duration limit, Congestion congestion, LongSupplier nanos) {
+        this.self = self;
+        this.limit = limit;
+        this.congestion = congestion;
+        this.nanos = nanos;
+        this.inheritedUntil = nanos.getAsLong();
+    }
+
+    /** Called in place of {@link #check} while this node does not lead. */
+    void onFollowing() {
+        isNewLeader = true;
+    }
+
+    /** Returns evidence if the confirmations of the leader are late. See {@code LeaderConfirmations#unconfirmedNanos}. */
+    Optional<Evidence> check(LongSupplier unconfirmedNanos, Supplier<List<Follower>> others) {
+        long now = nanos.getAsLong();
+        boolean isInherited = isNewLeader || now - inheritedUntil < 0;
+        isNewLeader = false;
+        if (!congestion.isPresent()) {
+            return Optional.empty();
+        }
+        if (isInherited) {
+            inheritedUntil = now + CALM.toNanos();
+        }
+        if (unconfirmedNanos.getAsLong() <= limit.toNanos()) {
+            return Optional.empty();
+        }
+        List<Follower> followers = others.get();
+        List<String> answering = followers.stream()
+                .filter(Follower::answers)
+                .map(follower -> follower.peer().node())
+                .toList();
+        boolean electionHelps = congestion.betterLinks().areOffered() && answering.size() > (followers.size() + 1) / 2;
+        return Optional.of(Evidence.of(
+                        describe(followers),
+                        electionHelps ? answering : List.of(),
+                        "no majority of the others has better links")
+                .inherited(isInherited));
+    }
+
+    private String describe(List<Follower> followers) {
+        String links = followers.stream()
+                .map(Follower::peer)
+                .map(peer -> peer.node() + " at " + peer.raftAddress())
+                .collect(Collectors.joining(" and "));
+        return "the messages of " + self + " to " + links
+                + " (Raft) are too slow; likely cause: a thin link with full queues, or an overloaded node";
+    }
+}

@@ -1,0 +1,206 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.raft.leader;
+
+import dev.muster.server.raft.config.PeerAddresses;
+import dev.muster.server.raft.timeout.ElectionTimeouts;
+import dev.muster.server.replica.Failures;
+import dev.muster.server.replica.Leadership;
+import dev.muster.server.replica.Peer;
+import dev.muster.server.replica.ReplicaException;
+import dev.muster.server.replica.ReplicaListener;
+import dev.muster.server.replica.ReplicaListeners;
+import dev.muster.v1.Reason;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.protocol.exceptions.NotLeaderException;
+import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Changes the members of the Raft group, and ends the leadership of this node. Thread-safe. */
+public final class GroupAdmin {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupAdmin.class);
+
+    /** The minimum timeout of a leadership transfer. */
+    public static final long TRANSFER_TIMEOUT_MILLIS = 1000;
+
+    private final RaftServer server;
+    private final RaftServer.Division division;
+    private final LeadershipTracker leadership;
+    private final ReplicaListeners listeners;
+    private final PeerAddresses addresses;
+    private final ElectionTimeouts timeouts;
+    private final ClientId clientId = ClientId.randomId();
+    private final AtomicLong callIds = new AtomicLong();
+
+    public GroupAdmin(
+            RaftServer server,
+            RaftServer.Division division,
+            LeadershipTracker leadership,
+            ReplicaListeners listeners,
+            PeerAddresses addresses,
+            ElectionTimeouts timeouts) {
+        this.server = server;
+        this.division = division;
+        this.leadership = leadership;
+        this.listeners = listeners;
+        this.addresses = addresses;
+        this.timeouts = timeouts;
+    }
+
+    public List<Peer> members() {
+        return division.getRaftConf().getCurrentPeers().stream()
+                .map(addresses::locate)
+                .sorted(Comparator.comparing(Peer::node))
+                .toList();
+    }
+
+    /** Replaces the members if they still are {@code expected}. Completes when the change is committed. */
+    public CompletableFuture<Void> changeMembers(List<Peer> expected, List<Peer> target) {
+        if (!leadership.current().leads()) {
+            return CompletableFuture.failedFuture(leadership.notLeaderError());
+        }
+        SetConfigurationRequest request = new SetConfigurationRequest(
+                clientId,
+                server.getId(),
+                division.getGroup().getGroupId(),
+                callIds.incrementAndGet(),
+                SetConfigurationRequest.Arguments.newBuilder()
+                        .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
+                        .setServersInCurrentConf(raftPeers(expected))
+                        .setServersInNewConf(raftPeers(target))
+                        .build());
+        if (!target.equals(expected)) {
+            LOG.info("changing the members from {} to {}", expected, target);
+        }
+        return sendAsync(() -> server.setConfigurationAsync(request)).handle((reply, failure) -> {
+            if (failure != null) {
+                throw ReplicaException.of(
+                        Reason.REASON_UNAVAILABLE, "the members could not be changed: " + Failures.unwrap(failure));
+            }
+            if (reply.getException() instanceof NotLeaderException) {
+                // The change may be in the log of the next leader.
+                throw ReplicaException.of(
+                        Reason.REASON_UNKNOWN_OUTCOME,
+                        "the leader changed before the change of the members was confirmed: it may have been"
+                                + " executed, or may be executed later; repeat it");
+            }
+            requireSuccess(reply);
+            return null;
+        });
+    }
+
+    private static List<RaftPeer> raftPeers(List<Peer> peers) {
+        return peers.stream().map(PeerAddresses::raftPeer).toList();
+    }
+
+    /** An administrative request to Ratis. */
+    @FunctionalInterface
+    private interface AdminRequest {
+        CompletableFuture<RaftClientReply> send() throws IOException;
+    }
+
+    /**
+     * Sends the request on another thread. Ratis blocks the caller on a lock that it also holds while it writes to the
+     * disk, and the caller may be a thread that reads the connections of clients.
+     */
+    private static CompletableFuture<RaftClientReply> sendAsync(AdminRequest request) {
+        return CompletableFuture.completedFuture(request).thenComposeAsync(pending -> {
+            try {
+                return pending.send();
+            } catch (IOException e) {
+                return CompletableFuture.failedFuture(e);
+            }
+        });
+    }
+
+    /** Transfers leadership to the first of these members that takes it. Completes when this node knows the new leader. */
+    CompletableFuture<Void> transferTo(List<String> successors) {
+        if (!leadership.current().leads()) {
+            return CompletableFuture.failedFuture(leadership.notLeaderError());
+        }
+        List<Peer> members = members();
+        List<Peer> candidates = successors.stream()
+                .flatMap(name -> members.stream().filter(peer -> peer.node().equals(name)))
+                .toList();
+        if (candidates.isEmpty()) {
+            return CompletableFuture.failedFuture(
+                    ReplicaException.of(Reason.REASON_UNAVAILABLE, "the members have changed: " + successors));
+        }
+        long timeout = Math.max(TRANSFER_TIMEOUT_MILLIS, timeouts.max().toMillis() * 2);
+        return tryEach(candidates, peer -> transfer(PeerAddresses.raftPeer(peer).getId(), timeout))
+                .thenComposeAsync(done -> awaitOtherLeader());
+    }
+
+    /** Gives up leadership without a designated successor. */
+    void stepDown() {
+        transfer(null, TRANSFER_TIMEOUT_MILLIS).exceptionally(e -> {
+            LOG.warn(
+                    "stepping down failed and will be tried again: {}",
+                    Failures.unwrap(e).toString());
+            return null;
+        });
+    }
+
+    private CompletableFuture<Void> awaitOtherLeader() {
+        CompletableFuture<Void> leaderKnown = new CompletableFuture<>();
+        ReplicaListener listener = new ReplicaListener() {
+            @Override
+            public void onLeadership(Leadership now) {
+                if (!now.leads() && !now.leader().isEmpty()) {
+                    leaderKnown.complete(null);
+                }
+            }
+        };
+        listeners.add(listener);
+        listener.onLeadership(leadership.current());
+        return leaderKnown
+                .orTimeout(timeouts.max().toMillis() * 4, TimeUnit.MILLISECONDS)
+                .whenComplete((done, timeout) -> listeners.remove(listener));
+    }
+
+    /**
+     * Tries the candidates in order until one attempt succeeds. Fails with the error of the last attempt.
+     *
+     * <p>Each further attempt runs on another thread than the one that reports the failure. Ratis reports it while it
+     * holds a lock, and the next request would wait for a thread that needs this lock.
+     */
+    static CompletableFuture<Void> tryEach(List<Peer> candidates, Function<Peer, CompletableFuture<Void>> attempt) {
+        List<Peer> others = candidates.subList(1, candidates.size());
+        return attempt.apply(candidates.get(0))
+                .exceptionallyComposeAsync(failure -> others.isEmpty()
+                        ? CompletableFuture.failedFuture(ReplicaException.of(
+                                Reason.REASON_UNAVAILABLE,
+                                "no other node could take over: " + Failures.unwrap(failure)))
+                        : tryEach(others, attempt));
+    }
+
+    private CompletableFuture<Void> transfer(@Nullable RaftPeerId target, long timeoutMillis) {
+        TransferLeadershipRequest request = new TransferLeadershipRequest(
+                clientId,
+                server.getId(),
+                division.getGroup().getGroupId(),
+                callIds.incrementAndGet(),
+                target,
+                timeoutMillis);
+        return sendAsync(() -> server.transferLeadershipAsync(request)).thenAccept(GroupAdmin::requireSuccess);
+    }
+
+    private static void requireSuccess(RaftClientReply reply) {
+        if (!reply.isSuccess()) {
+            throw ReplicaException.of(Reason.REASON_UNAVAILABLE, String.valueOf(reply.getException()));
+        }
+    }
+}

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.raft.state;
+
+import dev.muster.server.metrics.RaftMetrics;
+import dev.muster.server.raft.config.RaftGroupConfig;
+import dev.muster.server.raft.config.RaftOptions;
+import dev.muster.server.raft.snapshot.LogRetention;
+import dev.muster.server.raft.snapshot.SnapshotStore;
+import dev.muster.server.raft.snapshot.SnapshotTrigger;
+import dev.muster.server.raft.snapshot.SnapshotWriter;
+import dev.muster.server.replica.Failures;
+import dev.muster.server.replica.LocatedState;
+import dev.muster.server.replica.Replica.SnapshotTaken;
+import dev.muster.server.task.MessageThrottle;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Takes snapshots when they are due or requested, and purges the log entries that they replace. Thread-safe. */
+public final class SnapshotScheduler implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotScheduler.class);
+
+    /** A stop has to be quick, whatever the size of the state. */
+    private static final long STOP_MILLIS = 600;
+
+    private final RaftOptions options;
+    private final RegistryStateMachine stateMachine;
+    private final SnapshotStore snapshots;
+    private final Path logFolder;
+    private final Supplier<RaftLog> log;
+    private final SnapshotTrigger trigger;
+    private final SnapshotWriter writer;
+    private final MessageThrottle failures = new MessageThrottle(System::nanoTime);
+
+    /**
+     * Creates a scheduler; {@link #takeIfDue} has to be called regularly.
+     *
+     * @param phase the position of this node in the snapshot cycle, see {@link SnapshotTrigger}
+     * @param logFolder the folder with the segments of the log
+     */
+    public SnapshotScheduler(
+            RaftOptions options,
+            double phase,
+            RegistryStateMachine stateMachine,
+            SnapshotStore snapshots,
+            Path logFolder,
+            Supplier<RaftLog> log,
+            RaftMetrics metrics) {
+        this.options = options;
+        this.stateMachine = stateMachine;
+        this.snapshots = snapshots;
+        this.logFolder = logFolder;
+        this.log = log;
+        this.trigger =
+                new SnapshotTrigger(options, phase, System::nanoTime, snapshots::latestIndex, snapshots::latestBytes);
+        this.writer = new SnapshotWriter(RaftGroupConfig.GROUP, stateMachine::located, snapshots, this::purge, metrics);
+    }
+
+    /** Writes a snapshot, or joins the one that is being written. */
+    public CompletableFuture<SnapshotTaken> take() {
+        trigger.onSnapshotStarted(stateMachine.located().index(), stateMachine.appliedBytes());
+        return writer.write();
+    }
+
+    /** Begins to write a snapshot that covers this applied entry. The one that is being written may be older. */
+    public void takeThrough(long index) {
+        take().thenCompose(taken -> taken.index() < index ? take() : CompletableFuture.completedFuture(taken))
+                .exceptionally(failure -> {
+                    String problem = Failures.unwrap(failure).toString();
+                    if (failures.isDue("damaged entry")) {
+                        LOG.error("no snapshot replaces the damaged log entry {}: {}", index, problem);
+                    }
+                    return null;
+                });
+    }
+
+    public void takeIfDue() {
+        LocatedState now = stateMachine.located();
+        if (trigger.isDue(now.index(), stateMachine.appliedBytes())) {
+            take().exceptionally(failure -> {
+                LOG.error(
+                        "writing a snapshot failed and will be tried again: {}",
+                        Failures.unwrap(failure).toString());
+                return null;
+            });
+        }
+    }
+
+    /** Writes a snapshot if that shortens the next start, and waits for it for a short time. */
+    public void takeBeforeStop() {
+        if (!trigger.shortensStart(stateMachine.located().index(), stateMachine.appliedBytes())) {
+            return;
+        }
+        try {
+            take().get(STOP_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.info(
+                    "stopping without a new snapshot; the next start applies the log: {}",
+                    Failures.unwrap(e).toString());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void purge(long olderSnapshotIndex) throws IOException {
+        long bytesToKeep = LogRetention.bytesToKeep(snapshots.latestBytes(), options.logKeepBytes());
+        long index = LogRetention.purgeIndex(logFolder, olderSnapshotIndex, bytesToKeep);
+        if (index < 0) {
+            return;
+        }
+        log.get().purge(index).exceptionally(failure -> {
+            LOG.warn(
+                    "purging the log up to index {} failed: {}",
+                    index,
+                    Failures.unwrap(failure).toString());
+            return index;
+        });
+    }
+
+    @Override
+    public void close() {
+        writer.close();
+    }
+}

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.raft.timeout;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tracks whether messages of the leader wait in the queues of a thin link. Such queues also drop heartbeats, and TCP
+ * needs seconds to repeat them, so {@link ElectionTimeouts} are longer meanwhile. Only what arrives is evidence: a lost
+ * host, a cut link and a single pause cause none. The node with the evidence tells the other members. Thread-safe.
+ */
+public final class Congestion {
+    private static final Logger LOG = LoggerFactory.getLogger(Congestion.class);
+
+    /** The timeouts begin to return this long after the last evidence. */
+    static final Duration LASTS = Duration.ofSeconds(10);
+
+    /** Without a leader there is no evidence, but votes wait in the same queues. */
+    static final Duration LASTS_WITHOUT_LEADER = Duration.ofSeconds(30);
+
+    /** Above the time in which TCP repeats one lost packet on a fast link. */
+    private static final Duration SHORTEST_DELAY = Duration.ofMillis(300);
+
+    private static final Duration NOTICE_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration HALVING_INTERVAL = Duration.ofSeconds(1);
+    private static final int FACTOR = 4;
+
+    private final long lateNanos;
+    private final LongSupplier nanos;
+    private final BetterLinks betterLinks;
+
+    @GuardedBy("this")
+    private long lastEvidence;
+
+    @GuardedBy("this")
+    private long nextHalving;
+
+    @GuardedBy("this")
+    private long nextNotice;
+
+    @GuardedBy("this")
+    private boolean isNoticeDue;
+
+    private volatile int factor = 1;
+
+    public Congestion(Duration electionTimeout, LongSupplier nanos) {
+        this.lateNanos = Math.max(SHORTEST_DELAY.toNanos(), electionTimeout.toNanos() / 5 * 3);
+        this.nanos = nanos;
+        this.betterLinks = new BetterLinks(electionTimeout, nanos);
+        this.nextNotice = nanos.getAsLong();
+    }
+
+    /** Bytes of a request keep arriving at this follower, which has had no complete message for this time. */
+    public void onSlowRequest(long silenceNanos) {
+        if (silenceNanos >= lateNanos) {
+            onEvidence();
+        }
+    }
+
+    /**
+     * A follower has answered a heartbeat of this leader. All times are in nanoseconds.
+     *
+     * @param previous the round trip of the heartbeat before; a pause of either process delays only one of the two
+     * @param unconfirmed the age of the newest request that a majority has answered
+     */
+    public void onHeartbeat(long roundTrip, long previous, LongSupplier unconfirmed) {
+        if (Math.min(roundTrip, previous) >= lateNanos && unconfirmed.getAsLong() >= lateNanos) {
+            onEvidence();
+        }
+    }
+
+    private synchronized void onEvidence() {
+        isNoticeDue |= nanos.getAsLong() - nextNotice >= 0;
+        onNotice();
+    }
+
+    /** Another member has evidence. A notice is not passed on, so the members cannot keep each other waiting. */
+    public synchronized void onNotice() {
+        if (factor == 1) {
+            LOG.warn("messages of the leader arrive slowly: a link or a node is overloaded; elections wait longer");
+        }
+        factor = FACTOR;
+        lastEvidence = nanos.getAsLong();
+        nextHalving = lastEvidence + LASTS.toNanos();
+    }
+
+    /** Called by the {@code CheckTimer}. Returns whether this node has to send a notice to the other members. */
+    public synchronized boolean check(boolean hasLeader) {
+        long now = nanos.getAsLong();
+        if (!hasLeader && now - lastEvidence < LASTS_WITHOUT_LEADER.toNanos()) {
+            nextHalving = now + LASTS.toNanos();
+        }
+        if (factor > 1 && now - nextHalving >= 0) {
+            factor /= 2;
+            nextHalving = now + HALVING_INTERVAL.toNanos();
+            if (factor == 1) {
+                LOG.info("messages of the leader no longer arrive slowly");
+            }
+        }
+        if (!isNoticeDue) {
+            return false;
+        }
+        isNoticeDue = false;
+        nextNotice = now + NOTICE_INTERVAL.toNanos();
+        return true;
+    }
+
+    public BetterLinks betterLinks() {
+        return betterLinks;
+    }
+
+    public boolean isPresent() {
+        return factor > 1;
+    }
+
+    /** The least factor of the election timeouts. Like their own, it falls only by halves. */
+    int factor() {
+        return factor;
+    }
+}
