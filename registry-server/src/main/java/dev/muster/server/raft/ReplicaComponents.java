@@ -9,7 +9,6 @@ import dev.muster.server.raft.background.BackgroundTasks;
 import dev.muster.server.raft.background.BoundedClose;
 import dev.muster.server.raft.background.CheckTimer;
 import dev.muster.server.raft.background.ReplicaReports;
-import dev.muster.server.raft.config.PeerAddresses;
 import dev.muster.server.raft.config.RaftGroupConfig;
 import dev.muster.server.raft.config.RaftOptions;
 import dev.muster.server.raft.election.Candidacy;
@@ -44,6 +43,7 @@ import dev.muster.server.raft.state.StateWaiters;
 import dev.muster.server.raft.timeout.ElectionTimeouts;
 import dev.muster.server.raft.timeout.FailoverTimings;
 import dev.muster.server.raft.timeout.HeartbeatTimes;
+import dev.muster.server.raft.transport.PeerAddresses;
 import dev.muster.server.raft.transport.PeerConnector;
 import dev.muster.server.raft.transport.PeerLinkFactory;
 import dev.muster.server.raft.transport.PeerServer;
@@ -292,7 +292,7 @@ final class ReplicaComponents {
                     GROUP_CHECK_INTERVAL_MILLIS,
                     "the check of the Raft group",
                     () -> watchdog.checkGroupIsOpen(removal));
-            tasks.repeat(PING_INTERVAL_MILLIS, "the pings of the other members", pings::run);
+            tasks.repeatWithoutDisk(PING_INTERVAL_MILLIS, "the pings of the other members", pings::run);
         } catch (IOException | RuntimeException e) {
             server.close();
             throw e;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.server.Hang;
-import dev.muster.server.raft.config.PeerAddresses;
+import dev.muster.server.raft.transport.PeerAddresses;
 import dev.muster.server.storage.DataFolder;
 import java.io.IOException;
 import java.nio.file.Path;

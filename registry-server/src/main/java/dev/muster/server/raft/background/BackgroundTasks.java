@@ -41,6 +41,12 @@ public final class BackgroundTasks implements AutoCloseable {
                 () -> runTimed(name, task), intervalMillis, intervalMillis, TimeUnit.MILLISECONDS);
     }
 
+    /** Like {@link #repeat}, but the task also runs while the disk hangs: it uses the thread of the leadership changes. It must not block. */
+    public void repeatWithoutDisk(long intervalMillis, String name, Runnable task) {
+        var unused = leadershipThread.scheduleWithFixedDelay(
+                () -> guard(name, task::run), intervalMillis, intervalMillis, TimeUnit.MILLISECONDS);
+    }
+
     /** Runs a task once after the delay, on the thread of the periodic tasks. */
     public void schedule(long delayMillis, String name, Task task) {
         var unused = periodicThread.schedule(() -> runTimed(name, task), delayMillis, TimeUnit.MILLISECONDS);

@@ -22,20 +22,25 @@ public final class ReplicaReports implements Consumer<String> {
 
     @Override
     public synchronized void accept(String report) {
-        if (eventLog != null) {
-            eventLog.accept(report);
-            return;
+        if (eventLog == null) {
+            LOG.warn("{}", report);
         }
-        LOG.warn("{}", report);
-        if (pending.size() < MAX_PENDING) {
-            pending.add(report);
-        }
+        pass(report);
     }
 
     /** Also logs the report as an error. */
-    public void error(String report) {
+    public synchronized void error(String report) {
         LOG.error("{}", report);
-        accept(report);
+        pass(report);
+    }
+
+    @GuardedBy("this")
+    private void pass(String report) {
+        if (eventLog != null) {
+            eventLog.accept(report);
+        } else if (pending.size() < MAX_PENDING) {
+            pending.add(report);
+        }
     }
 
     /** Passes earlier and later reports to the receiver, which logs them and must not block. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft.election;
 
-import dev.muster.server.raft.config.PeerAddresses;
+import dev.muster.server.raft.transport.PeerAddresses;
 import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.Peer;
 import java.io.IOException;

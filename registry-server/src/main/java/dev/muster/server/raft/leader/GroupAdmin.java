@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft.leader;
 
-import dev.muster.server.raft.config.PeerAddresses;
 import dev.muster.server.raft.timeout.ElectionTimeouts;
+import dev.muster.server.raft.transport.PeerAddresses;
 import dev.muster.server.replica.Failures;
 import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.Peer;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft.leader;
 
-import dev.muster.server.raft.config.PeerAddresses;
 import dev.muster.server.raft.replication.CommitProgress;
 import dev.muster.server.raft.replication.LeaderConfirmations;
 import dev.muster.server.raft.timeout.ElectionTimeouts;
+import dev.muster.server.raft.transport.PeerAddresses;
 import dev.muster.server.replica.Peer;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,8 @@
 package dev.muster.server.raft.replication;
 
 import dev.muster.server.leadership.Evidence;
-import dev.muster.server.raft.config.PeerAddresses;
 import dev.muster.server.raft.timeout.ElectionTimeouts;
+import dev.muster.server.raft.transport.PeerAddresses;
 import dev.muster.server.replica.Peer;
 import java.time.Duration;
 import java.util.List;

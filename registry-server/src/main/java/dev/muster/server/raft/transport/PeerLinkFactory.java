@@ -2,7 +2,6 @@
 package dev.muster.server.raft.transport;
 
 import dev.muster.config.HostPort;
-import dev.muster.server.raft.config.PeerAddresses;
 import dev.muster.server.raft.timeout.ElectionTimeouts;
 import java.net.InetSocketAddress;
 import java.time.Duration;

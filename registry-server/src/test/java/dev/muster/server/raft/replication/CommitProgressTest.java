@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.internal.v1.PeerView;
 import dev.muster.server.leadership.Evidence;
-import dev.muster.server.raft.config.PeerAddresses;
 import dev.muster.server.raft.timeout.ElectionTimeouts;
+import dev.muster.server.raft.transport.PeerAddresses;
 import dev.muster.server.replica.Peer;
 import java.time.Duration;
 import java.util.List;

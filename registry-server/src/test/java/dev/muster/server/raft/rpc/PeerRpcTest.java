@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.server.raft.Fake;
-import dev.muster.server.raft.config.PeerAddresses;
 import dev.muster.server.raft.election.ElectionTurns;
 import dev.muster.server.raft.log.DamagedCopiesTest;
 import dev.muster.server.raft.log.EntryVerifier;
@@ -17,6 +16,7 @@ import dev.muster.server.raft.snapshot.SnapshotReceiver;
 import dev.muster.server.raft.snapshot.SnapshotStore;
 import dev.muster.server.raft.timeout.ElectionTimeouts;
 import dev.muster.server.raft.timeout.FailoverTimings;
+import dev.muster.server.raft.transport.PeerAddresses;
 import dev.muster.server.raft.transport.PeerConnector;
 import dev.muster.server.raft.transport.PeerLinkFactory;
 import dev.muster.server.raft.transport.PeerSecurity;

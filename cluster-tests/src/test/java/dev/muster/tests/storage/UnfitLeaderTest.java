@@ -26,13 +26,14 @@ import org.junit.jupiter.api.Timeout;
 @Tag("timed")
 @ClusterTest(badDisks = true, settings = "disk.reserve=32MiB")
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-final class TwoFaultyDisksTest {
+final class UnfitLeaderTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration HANG = Duration.ofSeconds(15);
 
     @Test
     void neitherASlowDiskNorAShutdownHandsTheLeadershipToANodeWithoutSpace(TestCluster cluster) {
-        TestNode slow = cluster.node(1);
-        TestNode full = cluster.node(2);
+        TestNode slow = cluster.node(2);
+        TestNode full = cluster.node(1);
         TestNode healthy = cluster.node(3);
         FaultyDisk slowDisk = FaultyDisk.of(slow);
         try (SmallDisk small = SmallDisk.of(full, 96)) {
@@ -47,14 +48,32 @@ final class TwoFaultyDisksTest {
             writers.awaitMore(100);
             awaitReason(cluster, term, "slow disk");
 
+            slowDisk.repair();
             healthy.stop();
             assertThat(cluster.awaitLeader()).isSameAs(slow);
             awaitReason(cluster, term + 1, "shutdown");
             healthy.start();
-            slowDisk.repair();
             small.empty();
             cluster.awaitReady();
         }
+    }
+
+    /** The threads that write to the disk hang, so the leader has to learn the fitness of the others on another one. */
+    @Test
+    void leaderWithAHangingDiskHandsOver(TestCluster cluster) {
+        TestNode hanging = cluster.node(2);
+        FaultyDisk disk = FaultyDisk.of(hanging);
+        cluster.admin().transferLeadership(hanging.name());
+        Workload writers = cluster.startWriters(2).awaitMore(20);
+        long term = cluster.term();
+
+        disk.delayFsyncs(HANG);
+        await().atMost(HANG.minusSeconds(2))
+                .until(() -> cluster.node(1).status().term() > term);
+        disk.repair();
+
+        writers.awaitMore(20);
+        awaitReason(cluster, term, "failed self-check");
     }
 
     private static void awaitReason(TestCluster cluster, long term, String reason) {

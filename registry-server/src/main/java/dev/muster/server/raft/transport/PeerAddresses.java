@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.server.raft.config;
+package dev.muster.server.raft.transport;
 
 import dev.muster.server.replica.Peer;
 import dev.muster.server.storage.Identity;
