@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 final class JavaPageTest {
     private final List<String> examples = Document.of("docs/using/java.md").blocks("java");
+    private final List<String> reference = Document.of("docs/reference/java.md").blocks("java");
 
     @TempDir
     private Path folder;
@@ -32,7 +33,7 @@ final class JavaPageTest {
                 MusterClient muster = MusterClient.connect(registry.endpoint())) {
             muster.register(ServiceInstance.of("payments", "p1").endpoint("http", "127.0.0.1", 8080));
 
-            String example = examples.get(1).replaceAll("127\\.0\\.0\\.1:74[456]0", registry.endpoint());
+            String example = examples.get(1).replace("127.0.0.1:7440", registry.endpoint());
             assertThat(JavaLines.compile(folder, example).run()).contains("call 127.0.0.1:8080");
         }
     }
@@ -59,13 +60,13 @@ final class JavaPageTest {
     @Test
     void maintenanceStartsAndEnds() throws IOException, ReflectiveOperationException {
         try (MusterTestServer registry = MusterTestServer.start()) {
-            String example = examples.get(4).replace("127.0.0.1:7440", registry.endpoint());
+            String example = reference.get(0).replace("127.0.0.1:7440", registry.endpoint());
             assertThat(JavaLines.compile(folder, example).run()).contains("restart host 10.0.0.5");
         }
     }
 
     @Test
     void aTestStartsARegistry() throws IOException, ReflectiveOperationException {
-        assertThat(JavaLines.compile(folder, examples.get(2)).run()).contains("payments/p1");
+        assertThat(JavaLines.compile(folder, reference.get(1)).run()).contains("payments/p1");
     }
 }

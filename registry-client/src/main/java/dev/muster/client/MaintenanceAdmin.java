@@ -15,6 +15,9 @@ import java.util.Map;
  * <p>All methods block, and throw a {@link MusterException} if they fail. Its reason is {@code UNSUPPORTED} if the cluster cannot have
  * maintenance yet, which needs feature level 5. A start or end of very many instances waits beyond the request timeout while the registry
  * works on it. Thread-safe.
+ *
+ * <p>{@link Listing#inMaintenance} marks a covered instance, and {@link Listing#statusWithoutMaintenance} returns the
+ * status that it would have otherwise. {@link Registration#instance} keeps the status that the process has set.
  */
 public interface MaintenanceAdmin {
     /**

@@ -79,6 +79,13 @@ public interface MusterClient extends AutoCloseable {
      * that may start before the registry. The client keeps trying until the registration is closed, refused or fenced;
      * {@link Registration#state} and {@link Registration#onState} show the progress.
      *
+     * <p>If an operator deregisters the instance, the client registers it again at once. To take a running instance out
+     * of service, set its status to draining.
+     *
+     * <p>While the only nodes that answer belong to another cluster, which the client does not accept as a successor,
+     * the state is {@code REGISTERING}, and {@link Registration#problem} has the reason {@code WRONG_CLUSTER}. Views
+     * keep their last lists.
+     *
      * @throws IllegalStateException if this client already has an open registration of the instance
      * @throws IllegalArgumentException if the weight is 0
      */
@@ -133,6 +140,10 @@ public interface MusterClient extends AutoCloseable {
 
     /**
      * Returns the instances that match a query.
+     *
+     * <p>If a node does not answer within a part of the timeout, the client retries at the next node. An empty result
+     * can mean a misspelt service name: {@link LookupResult#known} is false if the service has no instance at all, in
+     * any status. Instances and lists are records, so JSON libraries can serialize them directly.
      *
      * @throws MusterException if no node can answer within the request timeout, or the registry refuses the query
      */
@@ -237,6 +248,20 @@ public interface MusterClient extends AutoCloseable {
      * <p>The client retries with an idempotency key until the request timeout, so the change survives a failover and is
      * executed at most once. Below feature level 6, the client retries only an attempt that was certainly not executed.
      *
+     * <p>Like a write in the session, the write leaves a silent node after about a second, and follows a new leader at
+     * once. It still ends with {@code UNKNOWN_OUTCOME} if an attempt got no response, and one of these applies:
+     *
+     * <ul>
+     *   <li>No retry reaches a leader within the timeout, or a retry is refused for a reason that may be new, such as a
+     *       revoked token.
+     *   <li>The registry may have forgotten the key. It keeps the last 10,000 automatic keys of all clients, or fewer
+     *       with a small quota.
+     *   <li>The cluster was restored from a backup between two attempts, or the retry has another principal than the
+     *       executed attempt.
+     *   <li>The write has no key, because no node told its status in the first half of the timeout. The client asks for
+     *       the status before the first direct write, and after 10 s without a successful one.
+     * </ul>
+     *
      * @throws MusterException if the registry refuses the change or does not answer; if no retry learns the outcome, the
      *     fate is {@link MusterException.Fate#UNKNOWN} and the change may be executed, now or later
      */
@@ -322,7 +347,11 @@ public interface MusterClient extends AutoCloseable {
         throw new UnsupportedOperationException("this implementation of MusterClient has no locks");
     }
 
-    /** Returns the overview of services, hosts and their losses. */
+    /**
+     * Returns the overview of services, hosts and their losses.
+     *
+     * <p>A retried acknowledgement of losses counts an instance that has returned meanwhile as skipped.
+     */
     default FleetAdmin fleet() {
         throw new UnsupportedOperationException("this implementation of MusterClient has no overview of the fleet");
     }
@@ -351,7 +380,12 @@ public interface MusterClient extends AutoCloseable {
     /** Returns the event log: everything that happened in the registry, and new events as they happen. */
     EventLog events();
 
-    /** Returns the administration of the cluster: the state of its nodes, and operator commands. */
+    /**
+     * Returns the administration of the cluster: the state of its nodes, and operator commands.
+     *
+     * <p>Changes of members, {@code finishUpgrade} and a leadership transfer to a named node are idempotent, so the
+     * client retries them without a key. A snapshot and a transfer to any node are not retried.
+     */
     ClusterAdmin cluster();
 
     /** Returns the administration of roles, principals and credentials. */
@@ -455,7 +489,7 @@ public interface MusterClient extends AutoCloseable {
          *
          * <p>A view uses the stored list after every node has failed once, or after 3 s without a list from a node.
          * {@link ServiceView#isFromDisk} marks such a list and {@link ServiceView#age} returns its age. The first list
-         * from a node replaces it. Damaged files are ignored.
+         * from a node that is not older replaces it. Damaged files are ignored.
          *
          * <p>The client creates the folder if it is missing, accessible to the current user only. Several processes of
          * one user may share it. Disk errors affect only this feature.
