@@ -62,6 +62,7 @@ final class SpringSettingsTest {
         Set<String> documented = names(
                 IN_MANUAL,
                 Document.of("docs/using/spring.md").text()
+                        + Document.of("docs/reference/spring.md").text()
                         + Document.of("docs/using/eureka.md").text());
 
         assertThat(used)

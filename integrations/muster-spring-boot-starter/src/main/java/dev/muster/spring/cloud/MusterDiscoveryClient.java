@@ -10,7 +10,17 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.composite.CompositeDiscoveryClient;
 
-/** Finds services for blocking applications. Uses the last known lists while the registry is away. Thread-safe. */
+/**
+ * Finds services for blocking applications. Uses the last known lists while the registry is away. Thread-safe.
+ *
+ * <p>The application caches the lists of the 10,000 most recently used services. A change of one of them causes a
+ * {@code HeartbeatEvent} after 1 s; a change of any other service, or a new service, within 6 s. All changes until then
+ * are batched into one event. While a gateway is still rebuilding its routes, the next event waits for up to 30 s.
+ * Without changes, no event is published.
+ *
+ * <p>With a cache directory, each process follows the services that were used in the last 7 days from its start on, so
+ * their stored lists stay current, and calls do not wait for them during an outage.
+ */
 public final class MusterDiscoveryClient implements DiscoveryClient {
     private final ServiceLists lists;
     private final ServiceNames names;

@@ -15,6 +15,18 @@ import org.hibernate.annotations.IdGeneratorType;
  * <p>The id is a {@code long}, an {@code int}, one of their wrappers, a {@code BigInteger} or a decimal {@code String}.
  * It is never 0. The first numbers are fetched when Hibernate starts, and a keyspace that does not suit the id is
  * reported then. Inserts wait as {@link dev.muster.client.Keyspace#failFast} describes.
+ *
+ * <p>An {@code int} needs a keyspace with {@code --width 31 --rate 1}. HQL's {@code insert ... select} cannot generate
+ * such ids.
+ *
+ * <p>The application fetches about 1,000 numbers at startup, and the reserve then grows with the use. Inserts continue
+ * through an outage of the registry while the reserve lasts. Then they fail at once, and leave the connection pool to
+ * reads. Only during the first {@code muster.request-timeout} of an outage do they wait, because it may be a failover.
+ * An application that starts during an outage waits for that timeout, and has no numbers until the registry returns.
+ *
+ * <p>Hibernate finds the {@code MusterClient} through Spring. An {@code EntityManagerFactory} that you build yourself
+ * needs a {@code SpringBeanContainer} in the property {@code hibernate.resource.beans.container}, and a test slice such
+ * as {@code @DataJpaTest} needs a bean of the type {@code MusterClient}.
  */
 @Documented
 @IdGeneratorType(MusterIdGenerator.class)
