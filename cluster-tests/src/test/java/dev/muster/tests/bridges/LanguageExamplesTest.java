@@ -30,7 +30,8 @@ import org.junit.jupiter.api.Timeout;
 final class LanguageExamplesTest {
     private static final int HTTP_PORT_OFFSET = 2;
     private static final int MAX_LINES = 30;
-    private static final Path PAGE = Path.of("..", "docs/using/languages.md");
+    private static final Path PAGE = Path.of("..", "docs/reference/writing-clients.md");
+    private static final Path GUIDE = Path.of("..", "docs/using/languages.md");
 
     /** The languages of the blocks in the page, each with the command that runs such a program. */
     private static final Map<String, List<String>> COMMANDS = Map.of(
@@ -79,10 +80,15 @@ final class LanguageExamplesTest {
     }
 
     private static String example(String language) throws IOException {
+        String example = block(PAGE, language);
+        assertThat(example.lines()).as(language).hasSizeLessThanOrEqualTo(MAX_LINES);
+        return example;
+    }
+
+    private static String block(Path page, String language) throws IOException {
         Matcher block =
-                Pattern.compile("(?ms)^```" + language + "\\n(.*?)^```$").matcher(Files.readString(PAGE));
+                Pattern.compile("(?ms)^```" + language + "\\n(.*?)^```$").matcher(Files.readString(page));
         assertThat(block.find()).as(language).isTrue();
-        assertThat(block.group(1).lines()).as(language).hasSizeLessThanOrEqualTo(MAX_LINES);
         return block.group(1);
     }
 }

@@ -60,6 +60,13 @@ import org.jspecify.annotations.Nullable;
  * <p>gRPC uses the first registered provider of a scheme. A program with several registries gives each client
  * {@linkplain #MusterNameResolverProvider(String, MusterClient) a scheme of its own}.
  *
+ * <p>With {@code grpc-services} on the class path, calls avoid instances whose health service reports that they do not
+ * serve. gRPC logs an error if a server has no health service, and calls it all the same.
+ *
+ * <p>An instance with the weight 0 gets no calls even if there are no others. With the policy {@code round_robin}, all
+ * positive weights count the same. A selector holds with the policies of gRPC, too, but when no instance matches any
+ * more, their error names an unresolved address in place of the selector.
+ *
  * <p>Thread-safe.
  */
 public final class MusterNameResolverProvider extends NameResolverProvider {
