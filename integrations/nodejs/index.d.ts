@@ -3,7 +3,32 @@ import type { Cluster } from 'node:cluster';
 import type { EventEmitter } from 'node:events';
 import type { Server } from 'node:net';
 
-/** The access of a process to the registry. It connects when it is used. All times are in milliseconds. */
+/**
+ * The access of a process to the registry. It connects when it is used. All times are in milliseconds.
+ *
+ * Each call that returns a promise takes `{ signal }`. An unknown option is a `TypeError`. Client, registration, view
+ * and lock work with `await using`, which needs Node.js 24 or TypeScript 5.2.
+ *
+ * Async listeners are not awaited, so their calls can overlap and end in any order. After an `await`, read
+ * `view.current` again. Errors of listeners go to the option `logger`.
+ *
+ * A lease renewal waits for several synchronous steps of the program, because its request, its answer and a new
+ * connection each need a turn of the event loop, and Node.js can run two steps before it reads a socket. The timer of
+ * `setTimeout` may be due again before the loop has turned. `held`, `remaining` and `age` read the clock, so they are
+ * right while the loop is blocked.
+ *
+ * A client sends 8 calls and opens 8 views at a time. The others wait in order, which counts towards `timeout`.
+ * Registrations that have a lease share 16 further places, and wait as long as nodes answer. Calls for locks never wait
+ * for a place. If a node is too busy to complete a TLS handshake in time, later attempts at that node get up to 4 s
+ * more, until it serves again. An attempt to renew a lock leaves half of the remaining time to the other nodes. An
+ * unexpected exception in the background is logged, `problem` has the code `INTERNAL`, and the next attempt follows.
+ *
+ * A request for a reserve has no idempotency key, because a lost answer is only a gap. Any other request for numbers
+ * has an automatic key if the client has had a response in the last 10 s, so a busy client displaces no keys of
+ * applications. The remaining requests for numbers, and registrations, have ordinary keys. If the registry forgets such
+ * a key between two attempts, it executes the retry too, which can leave a gap in the numbers or fence the
+ * registration.
+ */
 export class Client implements AsyncDisposable {
   constructor(options?: ClientOptions);
   /** Keeps an instance registered. Resolves when it is listed. After a rejection the client makes no more attempts. */
@@ -16,18 +41,52 @@ export class Client implements AsyncDisposable {
    *
    * The primary of `node:cluster` passes `cluster`, and its workers pass their server without an instance. A worker that
    * passes an instance, as under a process manager, adds its pid to the id.
+   *
+   * When the port has closed, connections without a request end within 0.5 s. Running calls, such as streaming
+   * responses, get the time `grace`. Then `serve` cuts their connections and logs a warning. A further SIGTERM, more
+   * than 1 s after the first, ends the grace, except in a worker. A second SIGINT exits the process at once.
+   *
+   * If no worker listens, as in a crash loop, the primary logs a warning, and removes the instance. When a worker
+   * listens, the primary registers the instance again. A drain by an operator stays.
+   *
+   * If one worker gets the signal, it answers for `drain` and one more second, and then closes. If all processes get
+   * the signal, as under systemd, the workers answer until the primary has drained. A slow registry prolongs their wait
+   * by at most 20 s. If a worker is still connected 1 s after `grace`, the primary logs a warning, and kills the
+   * worker.
+   *
+   * If the primary does not call `serve`, each worker logs a warning after 5 s, and nothing is registered. Primary and
+   * workers exchange messages of the form `{ muster: '...' }`; let your own listeners for `message` ignore them. The
+   * tests use a primary of their own, not PM2.
    */
   serve(server: Server | Cluster, instance?: InstanceInit, options?: ServeOptions & Abortable): Promise<void>;
   /** Follows a service. Keep the view for the life of the process. */
   view(service: string, options?: Selecting): View;
   /** Asks for the serving instances. The answer includes every write that was confirmed before. */
   lookup(service: string, options?: Abortable | (Abortable & Selecting)): Promise<Instance[]>;
-  /** Acquires a lock. Rejects with the code `CONFLICT` at the end of the wait. A call that rejects holds nothing. */
+  /**
+   * Acquires a lock. Rejects with the code `CONFLICT` at the end of the wait. A call that rejects holds nothing.
+   *
+   * `held` becomes false after two thirds of the ttl without a renewal, within 2.5 s after an operator has revoked the
+   * lock, and when the client is closed. Stop the work then, and release the lock. Closing the client does not release
+   * it, because the work may still run. A wait that fails or is cancelled leaves the queue in the background, and gives
+   * back a grant that arrives until then.
+   */
   lock(name: string, options?: LockOptions & Abortable): Promise<Lock>;
   /**
    * Takes a number that nobody else gets: from the reserve if the keyspace has one, or else with one write.
    *
    * `JSON.stringify` rejects a `bigint`. Pass `String(number)`, or `Number(number)` for a keyspace of up to 53 bits.
+   *
+   * The client measures its use over about the last 10 s. A call that finds a tenth of the reserve missing starts a
+   * refill in the background, so an idle client sends nothing, and a process can exit during a refill. A default
+   * reserve is at most 600 numbers, or ten times what the process has used if that is more. A failed refill logs a
+   * warning, and with an empty reserve the call fails with `UNAVAILABLE`. At the ceiling of the keyspace, or up to 5 s
+   * after a restore, the call waits within `timeout`, and otherwise fails with `LIMIT`. Without a rate, the client
+   * drops its reserve when an answer shows another epoch, or a refill finds the keyspace closed or missing.
+   *
+   * `new Client({ reserve: { invoice: 3_600_000, ticket: 0 } })` chooses other times. Each worker of `node:cluster` and
+   * each worker thread has its own client, and so its own reserve. A loop that awaits nothing but numbers lets the
+   * event loop turn every 10 ms.
    */
   nextNumber(keyspace: string, options?: Abortable): Promise<bigint>;
   /** Takes consecutive numbers with one write. After `UNKNOWN_OUTCOME` or an abort the keyspace may have a gap. */
@@ -133,7 +192,11 @@ export interface Registration extends EventEmitter<{ state: [State] }>, AsyncDis
   readonly state: State;
   /** Why the instance is not known to be listed. */
   readonly problem: MusterError | undefined;
-  /** Takes the instance from the lists, waits for the time `drain`, and deregisters it. Never rejects. */
+  /**
+   * Takes the instance from the lists, waits for the time `drain`, and deregisters it. Never rejects.
+   *
+   * If the answer to the registration was lost, closing removes the instance first, and then waits.
+   */
   close(): Promise<void>;
 }
 
@@ -141,7 +204,11 @@ export interface Registration extends EventEmitter<{ state: [State] }>, AsyncDis
 export interface View extends EventEmitter<{ change: [readonly Instance[]] }>, AsyncDisposable {
   /** The instances, ordered by id. Undefined before the first list. */
   readonly current: readonly Instance[] | undefined;
-  /** The time since the list was last known to be current. Infinite if it never was. */
+  /**
+   * The time since the list was last known to be current. Infinite if it never was.
+   *
+   * That is the time since a majority last confirmed the list, normally up to about 3 s.
+   */
   readonly age: number;
   /** Why the list is not updated. */
   readonly problem: MusterError | undefined;

@@ -99,6 +99,9 @@ class Client:
 
         A killed process stays listed for `ttl`. Closing takes the instance from the lists, and then gives its
         callers the time `drain` to learn that. `weight` is its share of the calls, 1 to 65535.
+
+        If the answer to the registration was lost, closing removes the instance first, and then waits. The `state` of
+        the registration is a `State`, which equals its text, such as ``"registered"``.
         """
         registration = self._prepare(service, id, endpoints, zone, weight, version, metadata, ttl, drain, on_state)
         registration._start()
@@ -152,6 +155,11 @@ class Client:
 
         They raise `LockBusyError` after `wait`, which may be ``math.inf``. The end of a block raises `LockLostError`
         if the lock has not lasted. The lock of a killed process is free after `ttl`.
+
+        `held` becomes false after two thirds of the ttl without a renewal, within 2.5 s after an operator has revoked
+        the lock, and when the client is closed. Stop the work then, and release the lock. Closing the client does not
+        release it, because the work may still run. A wait that fails or is cancelled leaves the queue in the
+        background, within 2 s, and gives back a grant that arrives until then.
         """
         _check_time("ttl", ttl, 1, 3600)
         _check_time("wait", wait, 0, math.inf)
@@ -168,7 +176,17 @@ class Client:
         return tuple(filter(parsed.matches, map(read_instance, answer.body["instances"])))
 
     def next_number(self, keyspace: str) -> int:
-        """Take a number that nobody else gets: from the reserve if the keyspace has one, or else with one write."""
+        """Take a number that nobody else gets: from the reserve if the keyspace has one, or else with one write.
+
+        The client measures its use over about the last 10 s. A call that finds a tenth of the reserve missing starts a
+        refill in the background, so an idle client sends nothing, and a process can exit during a refill. A default
+        reserve is at most 600 numbers, or ten times what the process has used if that is more. A failed refill logs a
+        warning, and with an empty reserve the call fails with ``UNAVAILABLE``. At the ceiling of the keyspace, or up to
+        5 s after a restore, the call waits within `timeout`, and otherwise fails with ``LIMIT``. Without a rate, the
+        client drops its reserve when an answer shows another epoch, or a refill finds the keyspace closed or missing.
+
+        ``Client(reserve={"invoice": 3600, "ticket": 0})`` chooses other times for the reserve.
+        """
         self._check_open()
         return self._numbers.next_number(keyspace)
 

@@ -51,7 +51,10 @@ class View(Task):
 
     @property
     def age(self) -> float:
-        """The time since the list was last known to be current. Infinite if it never was."""
+        """The time since the list was last known to be current. Infinite if it never was.
+
+        That is the time since a majority last confirmed the list, normally up to about 3 s.
+        """
         self._resume_for_use()
         return monotonic() - self._confirmed_at
 

@@ -34,6 +34,23 @@ class Registered:
     It registers the instance when the port accepts connections. At SIGTERM and SIGINT it drains the instance before the
     server learns of the signal. Each of several workers adds its pid to the id, because equal ids fence each other.
     `drain` is 4 s by default, and `client` one that the environment variables configure.
+
+    The wrapper is tested with Uvicorn 0.17 and 0.54. The application itself need not support the lifespan protocol.
+    Under gunicorn the wrapper logs a warning, because each reload unlists the server until the new workers have
+    started.
+    - If the server cannot reach its own endpoint, the instance is registered with a warning, after 5 s or at the first
+      request.
+    - A second SIGINT does not wait for the drain.
+    - With ``--workers`` or ``--reload``, each worker registers and drains an instance with the id ``orders-1-PID``.
+      When a single worker stops, the others keep the port listed. Uvicorn then closes the idle connections of that
+      worker, also one whose request is still under way, so callers should retry such a request.
+    - If another process registers the same id, the server logs an error, answers for the time `drain`, and stops.
+
+    The wrapper drains only at a signal. In these cases the server closes its port first, so the instance is removed
+    without a drain:
+    - Uvicorn stops because of ``--limit-max-requests``.
+    - Hypercorn stops its workers, which it does without a signal.
+    - The server runs on Windows, or not on the main thread.
     """
 
     def __init__(

@@ -43,6 +43,16 @@ def hooks(
 
     The master registers one instance as soon as a worker has loaded the application. At SIGTERM it drains the instance
     before it closes the port, by default for 4 s. `client` is by default one that the environment variables configure.
+
+    If you have hooks with these names already, call the returned functions from yours. Events have these effects:
+    - After a replaced worker or SIGHUP, the instance stays listed. Changed arguments apply only to a new master.
+    - If all processes get SIGTERM, as under systemd, a worker holds back the signal for 1 s, and then until the drain
+      has ended. Workers of the class ``UvicornWorker`` install their own handler and exit at once.
+    - When SIGWINCH has ended all workers, the master logs a warning, and removes the instance. When a worker has loaded
+      the application, the master registers the instance again. A drain by an operator stays.
+    - At SIGINT or SIGQUIT, gunicorn stops at once, and the instance is removed without a drain.
+    - If another process registers the same id, as the new master does after SIGUSR2, the server logs an error, answers
+      for the time `drain`, and stops.
     """
 
     def when_ready(arbiter: Any) -> None:
