@@ -65,6 +65,9 @@ public record LockRequest(String name, Duration maxWait, Duration ttl, String ow
      * Returns a copy with another time after which the registry releases the lock of a process that has ended or is not
      * reachable. 1 s to 1 h. The holder counts the lock as lost after two thirds of this time without contact. Use at least
      * 5 s: a new leader of the registry needs up to 2 s.
+     *
+     * <p>With at least 5 s, a lock survives the crash or hang of one node, regardless of the request timeout, and also
+     * behind a load balancer.
      */
     public LockRequest ttl(Duration newTtl) {
         return new LockRequest(name, maxWait, newTtl, owner);

@@ -327,6 +327,9 @@ public interface MusterClient extends AutoCloseable {
      * <p>Read {@link MusterLock} before you protect anything with a lock. A call that throws holds nothing. If the lock arrives
      * together with an interrupt, the call returns it, and the thread stays interrupted.
      *
+     * <p>If the registry does not answer, the reason of the exception is {@code UNAVAILABLE}. An invalid name or a
+     * missing permission fails the call at once.
+     *
      * @throws MusterException if another process still holds the lock after the wait ({@link MusterException.Reason#CONFLICT}), if
      *     the registry refuses the request, or if no node can answer within the request timeout and up to 3 s after the wait
      */

@@ -33,6 +33,10 @@ public interface MusterLock extends AutoCloseable {
      * lock: on {@link #close}, when the registry was not reachable for two thirds of the lock's ttl, and when the time of
      * {@link #keepFor} is over. If an operator takes the lock away, it becomes false within 2.5 s. The next holder then waits for
      * {@link #close} or for the end of this lock's time, unless the operator skips that or the feature level is below 4.
+     *
+     * <p>The time is that of the monotonic clock, which on Linux stands still while the machine is suspended. After the
+     * machine resumes, the result can be true although another process has the lock. Only the fencing token protects a
+     * resource then.
      */
     boolean isHeld();
 

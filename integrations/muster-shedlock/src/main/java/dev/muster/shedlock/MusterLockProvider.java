@@ -25,6 +25,17 @@ import net.javacrumbs.shedlock.support.LockException;
  *
  * <p>The registry measures {@code lockAtMostFor} and {@code lockAtLeastFor}, also after the end of this process. The clocks of the
  * hosts do not matter. Locks can be extended. Thread-safe.
+ *
+ * <p>Supports ShedLock 6.10 to 7.10, with {@code LockExtender} and {@code KeepAliveLockProvider}. After the process has
+ * exited, both times apply for at most an hour. If the host is killed, the lock is free after {@code lockAtMostFor}.
+ * With {@code KeepAliveLockProvider}, a {@code lockAtMostFor} of 30 s is enough for tasks of any length.
+ *
+ * <p>If an operator revokes the lock, the task is not stopped, and cannot extend the lock. The lock is free when the
+ * task ends, after {@code lockAtMostFor} at the latest. ShedLock does not pass fencing tokens to tasks; use
+ * {@link MusterClient#lock} in a task that needs one.
+ *
+ * <p>If a key has characters that are invalid in a lock name, those characters are replaced, and a hash is appended.
+ * Keys that differ only in upper and lower case can be the same lock.
  */
 public final class MusterLockProvider implements ExtensibleLockProvider {
     private final MusterClient client;

@@ -28,6 +28,10 @@ import org.springframework.integration.util.CheckedRunnable;
  * <p>Locks are reentrant within a thread and have no conditions. While a process runs, its locks are renewed. If a lock is lost all the
  * same, {@code tryLock} returns false to the thread that held it, {@code lock} and {@code unlock} throw a
  * {@link java.util.ConcurrentModificationException}. {@link #token} returns the fencing token. Thread-safe.
+ *
+ * <p>Supports Spring Integration 6.5 to 7.2. In an interrupted thread, {@code lock()}, {@code tryLock()} and
+ * {@code unlock()} work as usual, and the thread stays interrupted. {@code LockRegistryLeaderInitiator} revokes a
+ * leader that has lost its lock.
  */
 public final class MusterLockRegistry implements ExpirableLockRegistry, RenewableLockRegistry {
     /** More locks are only remembered while threads hold them. */

@@ -15,6 +15,10 @@ import java.util.stream.Collectors;
  * <p>It is a shell script, so that it needs little memory and {@code killall java} does not reach it. Each line of its input has the
  * seconds until the deadline, and the known members. At the deadline or at the end of its input, it finds the members as {@link
  * Members} does. It stops each one at once, so that none starts a further process or orphans a child, and then kills all.
+ *
+ * <p>{@code muster lock} consists of three processes: the launcher, which starts the command; a JVM, which holds the
+ * lock; and this guard, a shell script in a session of its own. If one or two of them are killed, the job still ends in
+ * time. Two idle {@code cat} processes show whether a signal was sent to a whole group.
  */
 final class Guard {
     private static final String SCRIPT = """
