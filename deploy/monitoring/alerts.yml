@@ -339,7 +339,7 @@ groups:
         for: 30m
         labels: {severity: warning}
         annotations:
-          manual: docs/using/numbers.md#new-keyspaces-after-a-restore
+          manual: docs/using/numbers-restore.md#new-keyspaces-after-a-restore
           summary: "{{ $labels.job }} was restored, and still closes new keyspaces."
           description: "Create and resume each keyspace that the backup lacks. Then run 'muster keys allow-new --yes'."
 

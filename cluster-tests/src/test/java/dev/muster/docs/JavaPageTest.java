@@ -49,7 +49,7 @@ final class JavaPageTest {
 
     @Test
     void aKeyspaceContinuesAboveASequence() throws IOException, ReflectiveOperationException {
-        String example = Document.of("docs/using/numbers.md").blocks("java").get(2);
+        String example = Document.of("docs/reference/numbers.md").blocks("java").get(0);
         try (MusterTestServer registry = MusterTestServer.start()) {
             JavaLines lines = JavaLines.compile(folder, example.replace("127.0.0.1:7440", registry.endpoint()));
 

@@ -95,6 +95,9 @@ public interface Keyspace extends AutoCloseable {
      * at least about 1,000 numbers, or fewer if the keyspace has less than 100 million left. A keyspace of 96 bits or
      * more, which cannot have a rate, gets the default reserve. The view shares the numbers and {@link #close} with
      * this object.
+     *
+     * <p>Filling the reserve needs a rate, or 96 bits or more. If the process has never had contact, the request
+     * timeout counts from its start.
      */
     default Keyspace failFast() {
         return this;
