@@ -63,7 +63,8 @@ final class SpringSettingsTest {
                 IN_MANUAL,
                 Document.of("docs/using/spring.md").text()
                         + Document.of("docs/reference/spring.md").text()
-                        + Document.of("docs/using/eureka.md").text());
+                        + Document.of("docs/using/eureka.md").text()
+                        + Document.of("docs/reference/eureka.md").text());
 
         assertThat(used)
                 .filteredOn(name ->

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  * one that a comparison shows, and the test says which differences it describes.
  */
 final class ListedDifferences {
-    private static final Path MANUAL = Path.of("..", "docs/using");
+    private static final Path MANUAL = Path.of("..", "docs/reference");
     private static final Pattern MARKED_ROW = Pattern.compile("\\| ([^|]+?) ?† \\|.*");
 
     private final List<String> rows;
