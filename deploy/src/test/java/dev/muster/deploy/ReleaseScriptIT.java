@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code .ci/release} in a small repository, with scripts in place of Maven and the GitHub CLI. */
+/** {@code .ci/release} in a small repository, with scripts in place of the builds and the GitHub CLI. */
 @Tag("system")
 final class ReleaseScriptIT {
     @TempDir
@@ -34,6 +34,7 @@ final class ReleaseScriptIT {
                 mkdir -p target/repository deploy/target && cd deploy/target
                 touch muster-1.2.3.tar.gz muster_1.2.3_all.deb muster-1.2.3-image.tar sbom.json
                 """);
+        Script.write(project.resolve(".ci/manual"), "#!/bin/sh\nmkdir target/manual\n");
         Script.write(folder.resolve("bin/gh"), "#!/bin/sh\necho gh \"$@\"; cat\n");
         Result tagged = run("git init; git config user.name Test; git config user.email test@example.org;"
                 + " git add .; git commit -m release; git tag v1.2.3");
@@ -47,9 +48,10 @@ final class ReleaseScriptIT {
         assertThat(result.code()).as(result.text()).isZero();
         assertThat(result.text())
                 .contains("gh release create v1.2.3 --draft", "SHA256SUMS", "muster-1.2.3-maven.tar.gz", "new things")
+                .contains("muster-1.2.3-manual.tar.gz")
                 .doesNotContain("old things");
         assertThat(Files.readAllLines(folder.resolve("project/target/release/SHA256SUMS")))
-                .hasSize(5);
+                .hasSize(6);
     }
 
     @ParameterizedTest
