@@ -7,15 +7,21 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the console examples of the documents as they stand, except for the ports, in an unpacked archive with only a JRE. */
 @Tag("system")
@@ -26,6 +32,8 @@ final class ArchiveTest {
             $ bin/muster server --dev
             Ctrl-C stops the node.
             """;
+
+    private static final Pattern APPLIED_FILE = Pattern.compile("\\$ muster apply -f (\\S+)");
 
     @TempDir
     private static Path home;
@@ -116,6 +124,42 @@ final class ArchiveTest {
         }
         assertThat(tutorial.text())
                 .contains("`deploy/target/" + archive.folder().getFileName() + "`");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"numbers", "sequences", "cron", "grpc", "files", "checks"})
+    void guidePageRunsWithTheDevelopmentNode(String name) throws IOException {
+        runGuidePage(name, "");
+    }
+
+    /** Commands take the place of the reader's program, or of the restore, whose result the page shows. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "java | muster services register orders/orders-1 --endpoint http://10.0.0.5:8080 --zone eu-1",
+                "consul | muster services register orders/orders-1 --endpoint http://10.0.0.5:8080",
+                "numbers-restore | muster keys create invoice; muster keys retire invoice --yes"
+            })
+    void guidePageRunsAfterItsPrerequisite(String name, String commands) throws IOException {
+        runGuidePage(name, "$ " + commands);
+    }
+
+    private static void runGuidePage(String name, String prerequisite) throws IOException {
+        Document page = archive.document("docs/using/" + name + ".md");
+        Matcher file = APPLIED_FILE.matcher(page.text());
+        try (ConsoleLines console = new ConsoleLines(archive)) {
+            if (file.find()) {
+                String content = page.blocks("yaml").get(0).replace("7442", Integer.toString(console.basePort() + 2));
+                Files.writeString(archive.folder().resolve(file.group(1)), content);
+            }
+            console.run("$ export PATH=\"$PWD/bin:$PATH\"\n" + START + prerequisite);
+
+            assertThat(page.blocks("console")).isNotEmpty().allSatisfy(console::run);
+
+            console.job(1).destroy();
+            console.job(1).onExit().join();
+        }
     }
 
     private static int indexOf(List<String> blocks, String text) {

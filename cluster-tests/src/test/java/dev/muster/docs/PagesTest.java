@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Checks the form of the pages of the manual. */
@@ -12,6 +13,15 @@ final class PagesTest {
     private static final int MAX_LINES = 320;
     private static final Pattern TABLE_HEAD = Pattern.compile("(?m)^ *(\\|.*)\\n *\\|[ :]*--");
     private static final Pattern EMPTY_CELL = Pattern.compile("\\| *\\|");
+
+    private static final int MAX_GUIDE_WORDS = 900;
+    private static final int MAX_CELL_WORDS = 30;
+    private static final int MAX_USING_WORDS = 9_000;
+    private static final Pattern HISTORY =
+            Pattern.compile("(?i)\\blevel\\s+\\d|\\[feature\\s+level|(?<![\\d.])0\\.\\d+\\.0\\b");
+
+    /** The directories and files of the guide. Each of their pages has one task. */
+    private static final List<String> GUIDE = List.of("docs/using");
 
     private final List<Document> pages = Repository.files(".md").stream()
             .filter(file -> file.startsWith(Repository.path("docs")))
@@ -34,5 +44,61 @@ final class PagesTest {
                 .isNotEmpty()
                 .filteredOn(EMPTY_CELL.asPredicate())
                 .isEmpty();
+    }
+
+    @Test
+    void guidePagesAreShort() {
+        assertThat(guide())
+                .allSatisfy(page ->
+                        assertThat(words(page.text())).as(page.toString()).isLessThanOrEqualTo(MAX_GUIDE_WORDS));
+    }
+
+    @Test
+    void theGuideForDevelopersKeepsItsBudget() {
+        assertThat(below("docs/using").mapToInt(page -> words(page.text())).sum())
+                .isLessThanOrEqualTo(MAX_USING_WORDS);
+    }
+
+    @Test
+    void tablesOfTheGuideHaveShortCells() {
+        assertThat(guide().stream()
+                        .flatMap(page -> page.prose().lines())
+                        .filter(line -> line.startsWith("|"))
+                        .flatMap(row -> Stream.of(row.split("\\|", -1))))
+                .isNotEmpty()
+                .filteredOn(cell -> words(cell) > MAX_CELL_WORDS)
+                .isEmpty();
+    }
+
+    @Test
+    void guidePagesSayWhatTheyNeedAndHowToVerifyTheResult() {
+        assertThat(guide()).allSatisfy(page -> {
+            assertThat(page.prose().split("\n## ", -1)[0]).as(page.toString()).containsPattern("[Yy]ou\\s+need");
+            assertThat(page.anchors()).as(page.toString()).contains("verify");
+        });
+    }
+
+    /** They belong on the pages for upgrade and compatibility. Code blocks may have the version of a dependency. */
+    @Test
+    void theGuideNamesNoFeatureLevelAndNoRelease() {
+        assertThat(guide().stream()
+                        .flatMap(page ->
+                                HISTORY.matcher(page.prose()).results().map(found -> page + ": " + found.group())))
+                .isEmpty();
+    }
+
+    private List<Document> guide() {
+        List<Document> guide = GUIDE.stream().flatMap(this::below).toList();
+        assertThat(guide).isNotEmpty();
+        return guide;
+    }
+
+    private Stream<Document> below(String path) {
+        return pages.stream().filter(page -> page.file().startsWith(Repository.path(path)));
+    }
+
+    /** Counts like {@code wc -w}. */
+    private static int words(String text) {
+        return text.strip().split("\\s+", -1).length;
     }
 }

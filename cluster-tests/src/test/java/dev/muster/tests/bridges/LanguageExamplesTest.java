@@ -2,10 +2,14 @@
 package dev.muster.tests.bridges;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import dev.muster.client.Change;
 import dev.muster.client.KeyspaceSpec;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
+import dev.muster.support.Child;
+import dev.muster.support.FreePorts;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.TcpProxy;
 import dev.muster.testing.TestCluster;
@@ -17,6 +21,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -73,6 +78,32 @@ final class LanguageExamplesTest {
         assertThat(Duration.ofNanos(System.nanoTime() - silentSince)).isLessThan(Duration.ofSeconds(30));
         programs.remove("go");
         programs.values().forEach(program -> program.awaitPrinted("invoice \\d+"));
+    }
+
+    @Test
+    @Timeout(300)
+    void theGoServiceStaysRegisteredUntilItIsStopped(TestCluster cluster) throws Exception {
+        ForeignProgram.require("go");
+        Path folder = Files.createDirectories(cluster.folder().resolve("register"));
+        Path source = Files.writeString(folder.resolve("register.go"), block(GUIDE, "go"));
+        String binary = folder.resolve("register").toString();
+        Child.of("go", "build", "-o", binary, source.toString()).runOrFail();
+        MusterClient muster = cluster.client();
+        Callable<List<ServiceInstance>> listed = () -> muster.lookup("orders").instances();
+        String dead = "127.0.0.1:" + FreePorts.next();
+
+        try (Child service =
+                Child.of(binary, dead, httpAddress(cluster.awaitLeader())).start(folder.resolve("output.log"))) {
+            ServiceInstance first =
+                    await().until(listed, found -> !found.isEmpty()).get(0);
+            muster.writeDirect(Change.deregister(first.key()));
+            await().until(listed, found -> !found.isEmpty());
+
+            service.signal("TERM");
+
+            service.awaitSuccess();
+            assertThat(listed.call()).isEmpty();
+        }
     }
 
     private static String httpAddress(TestNode node) {
