@@ -31,11 +31,11 @@ def build(site: Path, openapi: Path, libraries: dict[str, Path]) -> int:
     files = [*sorted(ROOT.glob("docs/**/*.md")), ROOT / "CHANGELOG.md"]
     written = {file.relative_to(ROOT).as_posix(): file.read_text("utf-8") for file in files}
     generated = {
-        "docs/api/java.md": ["# Javadoc", *(f"- [{name}]({name}/index.html)" for name in libraries)],
-        "docs/api/python.md": interfaces.python(ROOT / "integrations/python/src"),
-        "docs/api/nodejs.md": interfaces.nodejs(ROOT / "integrations/nodejs/index.d.ts"),
-        "docs/api/http.md": interfaces.http(api),
-        "docs/api/grpc.md": interfaces.grpc(ROOT / "proto/src/main/proto/muster/v1"),
+        "api/java.md": ["# Javadoc", *(f"- [{name}]({name}/index.html)" for name in libraries)],
+        "api/python.md": interfaces.python(ROOT / "integrations/python/src"),
+        "api/nodejs.md": interfaces.nodejs(ROOT / "integrations/nodejs/index.d.ts"),
+        "api/http.md": interfaces.http(api),
+        "api/grpc.md": interfaces.grpc(ROOT / "proto/src/main/proto/muster/v1"),
     }
     sources = written | {source: "\n\n".join(paragraphs) for source, paragraphs in generated.items()}
     java_types = {page.title: page.path for page in types}
@@ -44,7 +44,7 @@ def build(site: Path, openapi: Path, libraries: dict[str, Path]) -> int:
 
     menu = parts(pages) | {"APIs": [pages[site_path(source)] for source in generated]}
     template = Template((HERE / "page.html").read_text("utf-8"))
-    for page in [*pages.values(), render("docs/search.md", SEARCH_PAGE, {})]:
+    for page in [*pages.values(), render("search.md", SEARCH_PAGE, {})]:
         text = template.substitute(
             title=escape(page.title),
             version=escape(api["info"]["version"]),

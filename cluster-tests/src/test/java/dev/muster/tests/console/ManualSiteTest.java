@@ -153,7 +153,13 @@ final class ManualSiteTest {
     private static Browser open(String page, int width) {
         Browser browser = BROWSER.get();
         browser.resize(width, 800);
-        browser.open(site().resolve(page).toUri().toString());
+        String url = site().resolve(page).toUri().toString();
+        if (browser.evaluate("location.protocol === 'file:'").getAsBoolean()) {
+            // Browser#open goes through about:blank, and that detour can hang between two local files.
+            navigate(browser, "location.assign('" + url + "')");
+        } else {
+            browser.open(url);
+        }
         browser.awaitText("APIs");
         return browser;
     }
