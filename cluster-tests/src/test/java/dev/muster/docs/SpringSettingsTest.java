@@ -62,7 +62,9 @@ final class SpringSettingsTest {
         Set<String> documented = names(
                 IN_MANUAL,
                 Document.of("docs/using/spring.md").text()
-                        + Document.of("docs/using/eureka.md").text());
+                        + Document.of("docs/reference/spring.md").text()
+                        + Document.of("docs/using/eureka.md").text()
+                        + Document.of("docs/reference/eureka.md").text());
 
         assertThat(used)
                 .filteredOn(name ->
