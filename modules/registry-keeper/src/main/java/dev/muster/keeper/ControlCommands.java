@@ -11,6 +11,7 @@ import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.muster.config.SecretVariables;
+import dev.muster.keeper.history.Histories;
 import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.incident.IncidentArchive;
 import dev.muster.keeper.incident.IncidentJournal;
@@ -54,6 +55,8 @@ final class ControlCommands {
     private final HostUnits units;
     private final Operations operations;
     private final RolloutCommands rollouts;
+    private final HistoryCommands releases;
+    private final HistoryRecorder recorder;
     private final IncidentJournal journal;
     private final IncidentArchive archive;
     private final Function<String, Path> failedLogs;
@@ -65,12 +68,16 @@ final class ControlCommands {
             KeeperConfig config,
             HostUnits units,
             Operations operations,
+            Histories histories,
+            HistoryRecorder recorder,
             KeeperContext context,
             Supplier<String> registry) {
         this.manifests = config.manifests();
         this.units = units;
         this.operations = operations;
         this.rollouts = new RolloutCommands(config, units, operations, context);
+        this.releases = new HistoryCommands(config, units, operations, rollouts, histories, context);
+        this.recorder = recorder;
         this.journal = context.journal();
         this.archive = context.archive();
         this.failedLogs = context::failedLog;
@@ -81,6 +88,10 @@ final class ControlCommands {
 
     JsonObject execute(JsonObject request) {
         String command = requiredText(request, "do");
+        if (Set.of("apply", "replace", "history", "rollback").contains(command)) {
+            // A unit may have become ready since the last tick.
+            waitFor(CompletableFuture.runAsync(() -> recorder.tick(clock.instant()), loop));
+        }
         return switch (command) {
             case "ps" -> flag(request, RolloutCommands.EXPOSURE) ? psWithExposure() : onLoop(this::ps);
             case "start" -> withUnit(request, () -> start(request, "is started", Unit::start));
@@ -101,14 +112,16 @@ final class ControlCommands {
             case "incident" -> incident(request);
             case "apply" -> rollouts.apply(request);
             case "replace" -> rollouts.replace(request);
+            case "history" -> releases.history(request);
+            case "rollback" -> releases.rollback(request);
             case "progress" -> onLoop(() -> rollouts.progress(request));
             case "cancel" -> onLoop(rollouts::cancel);
             case "shutdown" -> onLoop(rollouts::shutDown);
             default ->
                 throw new IllegalArgumentException(
                         "do: " + command + " (expected: ps, start, stop, restart, pause, resume, reset-memory, "
-                                + "reload, log, failed-log, incidents, incident, apply, replace, progress, cancel, "
-                                + "shutdown)");
+                                + "reload, log, failed-log, incidents, incident, apply, replace, history, rollback, "
+                                + "progress, cancel, shutdown)");
         };
     }
 

@@ -7,6 +7,7 @@ import dev.muster.client.ServiceView;
 import dev.muster.host.DaemonThreads;
 import dev.muster.keeper.control.ControlSocket;
 import dev.muster.keeper.disk.LogGuard;
+import dev.muster.keeper.history.Histories;
 import dev.muster.keeper.incident.ArchiveBounds;
 import dev.muster.keeper.incident.IncidentArchive;
 import dev.muster.keeper.incident.IncidentJournal;
@@ -73,6 +74,8 @@ final class Keeper implements AutoCloseable {
     private final HostUnits units;
     private final KeeperRegistration ownRegistration;
     private final Operations operations;
+    private final Histories histories;
+    private final HistoryRecorder recorder;
     private final FileChannel lock;
     private final LogRotation logs;
     private final IncidentJournal journal;
@@ -106,6 +109,8 @@ final class Keeper implements AutoCloseable {
         units = new HostUnits(context, access, config.host());
         Startup startup = new Startup(config.manifests(), config.host(), units, context);
         operations = new Operations(units, startup, this::leaveRegistry);
+        histories = new Histories(config.data().resolve("history"));
+        recorder = new HistoryRecorder(units, operations, histories);
         CompletableFuture.runAsync(
                         () -> {
                             ownRegistration.update(startup.files());
@@ -114,7 +119,7 @@ final class Keeper implements AutoCloseable {
                         loop)
                 .join();
         ControlCommands commands = new ControlCommands(
-                config, units, operations, context, registry == null ? () -> "" : registry::problem);
+                config, units, operations, histories, recorder, context, registry == null ? () -> "" : registry::problem);
         control = new ControlSocket(config.data().resolve("control"), commands::execute);
         var unused = loop.scheduleWithFixedDelay(this::tick, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
     }
@@ -172,6 +177,7 @@ final class Keeper implements AutoCloseable {
         control.close();
         endLoop();
         units.close();
+        histories.close();
         workers.shutdown();
         prober.close();
         logs.close();
@@ -205,6 +211,7 @@ final class Keeper implements AutoCloseable {
         try {
             units.tick();
             operations.tick(clock.instant());
+            recorder.tick(clock.instant());
             ownRegistration.update(units.all().stream().map(Unit::manifest).toList());
         } catch (RuntimeException e) {
             LOG.error("cannot process the units; please report this", e);

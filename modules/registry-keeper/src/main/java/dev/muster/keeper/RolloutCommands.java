@@ -35,6 +35,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -125,8 +126,13 @@ final class RolloutCommands {
     }
 
     private Manifests read() {
+        return read(Map.of());
+    }
+
+    /** Reads the manifests as if some had these texts. */
+    Manifests read(Map<String, String> texts) {
         try {
-            return Manifests.read(config.manifests(), config.host(), config.defaultUser());
+            return Manifests.readWith(texts, config.manifests(), config.host(), config.defaultUser());
         } catch (IOException e) {
             throw new IllegalArgumentException(
                     config.manifests() + ": " + FileProblem.reason(e)
@@ -136,7 +142,7 @@ final class RolloutCommands {
     }
 
     /** Adds the problems that would otherwise show only when the old process is gone. */
-    private static List<Target> targets(List<Manifest> manifests, boolean isAlwaysReplaced, List<String> problems) {
+    static List<Target> targets(List<Manifest> manifests, boolean isAlwaysReplaced, List<String> problems) {
         List<Target> targets = new ArrayList<>();
         for (Manifest manifest : manifests) {
             String place = " [" + manifest.name() + ".yaml]";
@@ -156,6 +162,16 @@ final class RolloutCommands {
 
     private JsonObject begin(
             JsonObject request, Manifests defined, List<Target> targets, List<String> problems, Plan.Removal removal) {
+        return begin(request, defined, problems, () -> Plan.of(units, targets, defined, removal), () -> {});
+    }
+
+    /** {@code planner} runs on the event loop. So does {@code preparation}, just before a rollout begins; it may refuse that. */
+    JsonObject begin(
+            JsonObject request,
+            Manifests defined,
+            List<String> problems,
+            Supplier<Plan> planner,
+            Runnable preparation) {
         JsonObject answer = new JsonObject();
         if (!problems.isEmpty()) {
             answer.add(
@@ -165,7 +181,7 @@ final class RolloutCommands {
             return answer;
         }
         return onLoop(() -> busy(request).orElseGet(() -> {
-            Plan plan = Plan.of(units, targets, defined, removal);
+            Plan plan = planner.get();
             List<PlannedChange> changes = plan.changes().stream()
                     .filter(change -> change.verb() != PlannedChange.Verb.KEEP)
                     .toList();
@@ -183,6 +199,7 @@ final class RolloutCommands {
                             .distinct()
                             .toList()));
             if (!flag(request, "dryRun")) {
+                preparation.run();
                 answer.addProperty(
                         "rollout",
                         operations.add(new Rollout(
@@ -213,7 +230,7 @@ final class RolloutCommands {
     }
 
     /** The answer with which the client has to ask again. */
-    private Optional<JsonObject> busy(JsonObject request) {
+    Optional<JsonObject> busy(JsonObject request) {
         operations.checkMayStart();
         if (!operations.isBusy()) {
             return Optional.empty();

@@ -8,6 +8,7 @@ import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.IncidentView;
 import dev.muster.cli.output.JsonFields;
 import dev.muster.cli.output.Output;
+import dev.muster.cli.output.ReleaseView;
 import dev.muster.cli.output.TerminalText;
 import dev.muster.cli.output.UnitView;
 import dev.muster.cli.process.ExternalProgram;
@@ -39,6 +40,7 @@ import picocli.CommandLine.Unmatched;
         subcommands = {KeeperCommand.Run.class, KeeperCommand.Validate.class})
 public final class KeeperCommand {
     private static final String UNIT_HELP = "The unit, or a manifest with copies: then each copy in turn.";
+    private static final String MANIFEST_HELP = "The name of its manifest, which includes all copies.";
     private static final String DRY_RUN_HELP = "Prints the changes and makes none. Ends with 10 if there are some.";
     private static final String FORCE_HELP =
             "Stops old processes even if the registry or a proxy does not confirm the switch. Calls may fail.";
@@ -112,8 +114,47 @@ public final class KeeperCommand {
     }
 
     @Command(
+            name = "history",
+            header = "Lists the releases of a manifest on this host, the newest first.",
+            description = "A release is a manifest with the files of its program. The one in force is 'current', "
+                    + "'unready', 'stopped', or 'partial' if only some copies have it. The others are 'earlier', "
+                    + "'withdrawn' by a rollback, or 'failed'.")
+    int history(
+            @Parameters(paramLabel = "UNIT", description = MANIFEST_HELP) String unit,
+            @Option(names = "--wait", description = "First waits for the end of a running deployment.") boolean wait) {
+        JsonObject request = newRequest("history", unit);
+        request.addProperty("wait", wait);
+        ReleaseView.print(unit, new RolloutClient(context, socket()).submit(request), context.output());
+        return ExitCode.OK.number();
+    }
+
+    @Command(
+            name = "rollback",
+            header = "Returns a unit to its previous release.",
+            description = "Puts the former manifest back into its file, and deploys it like 'replace', but without "
+                    + "'before'. Chooses the newest 'earlier' release of 'history', so a second rollback goes further "
+                    + "back. Changes nothing if the files of that release are gone or changed.")
+    int rollback(
+            @Parameters(paramLabel = "UNIT", description = MANIFEST_HELP) String unit,
+            @Option(
+                            names = "--to",
+                            paramLabel = "RELEASE",
+                            description = "Another release that has served on this host, also a withdrawn one.")
+                    @Nullable
+                    String release,
+            // With this option, hosts.sh takes back the first deployment of a service.
+            @Option(names = "--remove", hidden = true) boolean remove,
+            @Option(names = "--dry-run", description = DRY_RUN_HELP) boolean dryRun,
+            @Option(names = "--force", description = FORCE_HELP) boolean force) {
+        JsonObject request = newRequest("rollback", unit);
+        Optional.ofNullable(release).ifPresent(id -> request.addProperty("to", id));
+        request.addProperty("remove", remove);
+        return rollOut(request, dryRun, force);
+    }
+
+    @Command(
             name = "cancel",
-            header = "Ends a running 'apply' or 'replace'.",
+            header = "Ends a running 'apply', 'replace' or 'rollback'.",
             description = "The present unit returns to its former manifest, unless its new process has taken over. "
                     + "Returns at once.")
     int cancel() {

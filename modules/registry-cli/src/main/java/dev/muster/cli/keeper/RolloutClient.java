@@ -35,7 +35,7 @@ final class RolloutClient {
         this.keeper = keeper;
     }
 
-    /** Sends {@code apply} or {@code replace}. */
+    /** Sends {@code apply}, {@code replace} or {@code rollback}. */
     ExitCode run(JsonObject request) {
         JsonObject plan = submit(request);
         if (plan.has("invalid")) {
@@ -45,6 +45,9 @@ final class RolloutClient {
         JsonElement id = plan.remove("rollout");
         JsonElement exposure = plan.remove("exposure");
         List<JsonObject> changes = UnitView.objects(plan, "changes");
+        if (plan.has("release")) {
+            context.output().printMessage("the target is release " + UnitView.text(plan, "release"));
+        }
         print(plan, changes);
         if (exposure != null) {
             context.output().printMessage("warning: " + exposure.getAsString());
@@ -56,7 +59,8 @@ final class RolloutClient {
         return ExitCode.OK;
     }
 
-    private JsonObject submit(JsonObject request) {
+    /** Sends a request until no earlier deployment runs. */
+    JsonObject submit(JsonObject request) {
         JsonObject answer = keeper.send(request);
         if (answer.has("busy")) {
             context.output().printMessage("waiting for the end of an earlier deployment; 'muster keeper ps' shows it");
@@ -65,6 +69,10 @@ final class RolloutClient {
             if (UnitView.text(answer, "state").equals("stalled")) {
                 throw new CliException(
                         ExitCode.ERROR, "nothing was changed, because an earlier deployment waits: " + STALLED);
+            }
+            if (answer.has("to")) {
+                // The running rollback is the one that this command repeats.
+                request.add("to", answer.get("to"));
             }
             pause("interrupted; this command has changed nothing");
             answer = keeper.send(request);

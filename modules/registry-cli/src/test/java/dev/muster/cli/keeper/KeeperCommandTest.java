@@ -122,6 +122,25 @@ final class KeeperCommandTest {
     }
 
     @Test
+    void historyBeginsWithTheColumnsThatHostsShReads() {
+        answers.add("{\"busy\":true,\"state\":\"running\"}");
+        answer = """
+                {"releases":[{"release":"0a1b2c3d","state":"current","atMillis":5000,"version":"2","cause":""}]}""";
+
+        assertThat(run("keeper", "history", "orders", "--wait", "-w", "simple").data())
+                .startsWith("0a1b2c3d\tcurrent\t1970-01-01T00:00:05Z\t2");
+    }
+
+    @Test
+    void rollbackThatWaitsForItsFormerRunAsksForTheSameRelease() {
+        answers.add("{\"busy\":true,\"state\":\"running\",\"to\":\"0a1b2c3d\"}");
+        answer = "{\"changes\":[],\"release\":\"0a1b2c3d\"}";
+
+        assertThat(run("keeper", "rollback", "orders").messages()).contains("the target is release 0a1b2c3d");
+        assertThat(orders).extracting(order -> order.contains("0a1b2c3d")).containsExactly(false, true);
+    }
+
+    @Test
     void stopReturnsWhenTheUnitIsDownAndSaysWhenItWasKilled() {
         String unit = "{\"units\":[{\"unit\":\"orders\",\"phase\":\"%s\",\"end\":\"%s\"}]}";
         answers.add("{\"said\":\"orders is stopped, and stays so\",\"longestMillis\":12000}");

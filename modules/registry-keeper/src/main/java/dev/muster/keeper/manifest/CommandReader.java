@@ -68,7 +68,7 @@ final class CommandReader {
     }
 
     /** The only place where the default user takes effect. Files and stored manifests both pass here. */
-    Manifest.Launch launch(Section top, Optional<String> defaultUser) {
+    Manifest.Launch launch(Section top, Optional<Section> release, Optional<String> defaultUser) {
         Optional<String> named = top.find("user", NameRules::nonEmpty);
         Optional<String> user = named.or(() -> defaultUser);
         named.filter(name -> !files.isUser(name))
@@ -80,7 +80,10 @@ final class CommandReader {
                         "before",
                         variable + " (expected: no variable, because no process has ports yet;"
                                 + " write $${NAME} for a literal ${NAME})"));
-        return new Manifest.Launch(user, environmentFiles(top, user), before);
+        List<Path> variables = new ArrayList<>();
+        release.ifPresent(section -> variables.addAll(environmentFiles(section, user)));
+        variables.addAll(environmentFiles(top, user));
+        return new Manifest.Launch(user, List.copyOf(variables), before);
     }
 
     private List<Path> environmentFiles(Section top, Optional<String> user) {

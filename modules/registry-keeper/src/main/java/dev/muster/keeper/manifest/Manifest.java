@@ -17,6 +17,7 @@ import java.util.OptionalInt;
  * @param argv the program and its arguments, executed without a shell. {@code ${port.NAME}} is replaced by a port
  * @param environment variables in addition to the few that every unit gets
  * @param folder the working directory
+ * @param release the id under which the history lists this manifest, if the file names one
  * @param launch the further keys that describe a process
  * @param after units that must be ready before the first start of this one
  * @param listing the registration, if the unit is registered
@@ -45,6 +46,7 @@ public record Manifest(
         List<String> argv,
         Map<String, String> environment,
         Path folder,
+        Optional<String> release,
         Launch launch,
         List<String> after,
         Optional<Listing> listing,

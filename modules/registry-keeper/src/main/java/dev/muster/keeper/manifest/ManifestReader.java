@@ -42,6 +42,7 @@ final class ManifestReader {
             "keep-detached",
             "trial",
             "folder",
+            "release",
             "pid-file",
             "stop",
             "reload",
@@ -151,7 +152,9 @@ final class ManifestReader {
 
     private Manifest manifest(Section top) {
         Kind kind = top.get("kind", Kind.SERVICE, Values.oneOf(Kind.class));
-        Optional<Listing> listing = listing(top);
+        Optional<Section> release = top.section("release");
+        Optional<String> releaseId = release.map(section -> section.required("id", NameRules::name));
+        Optional<Listing> listing = listing(top, releaseId.orElse(""));
         if (!top.has("argv")) {
             checkUnitWithoutProcess(top, listing);
         }
@@ -163,7 +166,8 @@ final class ManifestReader {
                 commands.argv(top, "argv"),
                 commands.environment(top),
                 folder(top),
-                commands.launch(top, defaultUser),
+                releaseId,
+                commands.launch(top, release, defaultUser),
                 after(top),
                 listing,
                 pidFile,
@@ -191,6 +195,10 @@ final class ManifestReader {
                 source,
                 defaultUser);
         top.reportUnknownKeys();
+        release.ifPresent(Section::reportUnknownKeys);
+        if (release.isPresent() && manifest.hasProcess() && manifest.folder().getParent() == null) {
+            top.addProblem("release", "without folder (expected: the directory with the files of the release)");
+        }
         if (manifest.restart().recycle() && pidFile.isPresent()) {
             top.addProblem(
                     "restart",
@@ -243,14 +251,14 @@ final class ManifestReader {
 
     // ---- registration ---------------------------------------------------------------------------------------------
 
-    private Optional<Listing> listing(Section top) {
+    private Optional<Listing> listing(Section top, String defaultVersion) {
         return top.section("register").map(section -> {
             Listing listing = new Listing(
                     section.get("namespace", "", NameRules::name),
                     section.required("service", NameRules::service),
                     numbered(section.get("id", name, NameRules::nonEmpty)),
                     section.get("zone", "", Function.identity()),
-                    section.get("version", "", Function.identity()),
+                    section.get("version", defaultVersion, Function.identity()),
                     section.get("weight", DEFAULT_WEIGHT, Values.number(1, MAX_WEIGHT)),
                     Map.copyOf(section.map("metadata")),
                     endpoints(section));

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -49,7 +50,13 @@ public record Manifests(
 
     /** Reads as a keeper with this default user does. */
     public static Manifests read(Path place, String host, Optional<String> defaultUser) throws IOException {
-        return read(place, host, defaultUser, HostFiles.REAL);
+        return readWith(Map.of(), place, host, defaultUser);
+    }
+
+    /** Reads a folder as if the manifests with these names had these texts. */
+    public static Manifests readWith(Map<String, String> texts, Path place, String host, Optional<String> defaultUser)
+            throws IOException {
+        return read(texts, place, host, defaultUser, HostFiles.REAL);
     }
 
     /** Like {@link #read}, but assumes that the host has the programs, directories, users and files that the manifests name. */
@@ -59,17 +66,20 @@ public record Manifests(
 
     /** Parses as a keeper with this default user does. */
     public static Manifests parse(Path place, String host, Optional<String> defaultUser) throws IOException {
-        return read(place, host, defaultUser, HostFiles.ASSUMED);
+        return read(Map.of(), place, host, defaultUser, HostFiles.ASSUMED);
     }
 
-    private static Manifests read(Path place, String host, Optional<String> defaultUser, HostFiles hostFiles)
+    private static Manifests read(
+            Map<String, String> texts, Path place, String host, Optional<String> defaultUser, HostFiles hostFiles)
             throws IOException {
         Map<String, Manifest> valid = new TreeMap<>();
         Map<String, String> invalid = new TreeMap<>();
         Map<String, String> misnamed = new TreeMap<>();
         List<String> warnings = new ArrayList<>();
         Map<String, List<Manifest>> copies = new TreeMap<>();
-        for (Path file : files(place)) {
+        Set<Path> files = new TreeSet<>(files(place));
+        texts.keySet().forEach(name -> files.add(place.resolve(name + ENDING)));
+        for (Path file : files) {
             String name = String.valueOf(file.getFileName());
             Matcher other = MISNAMED.matcher(name);
             if (!name.endsWith(ENDING) && other.matches()) {
@@ -81,7 +91,10 @@ public record Manifests(
                 String unit = unit(name);
                 Problems problems = new Problems(name);
                 try {
-                    List<Manifest> all = readManifest(unit, host, defaultUser, file, hostFiles, problems);
+                    String text = texts.get(unit);
+                    List<Manifest> all = text == null
+                            ? readManifest(unit, host, defaultUser, file, hostFiles, problems)
+                            : ManifestReader.read(unit, host, defaultUser, text, hostFiles, problems);
                     valid.put(unit, all.get(0));
                     copies.put(unit, all);
                     warnings.addAll(problems.warnings().stream().distinct().toList());

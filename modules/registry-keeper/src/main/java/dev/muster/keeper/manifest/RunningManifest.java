@@ -45,6 +45,7 @@ public final class RunningManifest {
                 started.argv(),
                 started.environment(),
                 started.folder(),
+                started.release(),
                 started.launch(),
                 loaded.after(),
                 started.listing()

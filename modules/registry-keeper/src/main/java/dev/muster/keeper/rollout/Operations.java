@@ -4,7 +4,9 @@ package dev.muster.keeper.rollout;
 import dev.muster.keeper.unit.Unit;
 import dev.muster.keeper.unit.UnitDeployer;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -49,6 +51,13 @@ public final class Operations {
 
     public Optional<Rollout> find(String id) {
         return Optional.ofNullable(rollouts.get(id));
+    }
+
+    /** Returns the deployments of rollouts that have ended since the last call. */
+    public List<Outcome> takeOutcomes() {
+        List<Outcome> outcomes = new ArrayList<>();
+        rollouts.values().forEach(rollout -> rollout.moveOutcomesTo(outcomes));
+        return outcomes;
     }
 
     /** Lets what is running go on without the registry. */

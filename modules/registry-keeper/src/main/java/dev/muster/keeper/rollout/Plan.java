@@ -89,6 +89,15 @@ public record Plan(List<PlannedChange> changes, List<String> remarks) {
         return new Plan(changes, remarks);
     }
 
+    /** Removes the units of one manifest. */
+    public static Plan removing(HostUnits units, String manifest) {
+        return new Plan(
+                units.named(manifest).stream()
+                        .map(unit -> PlannedChange.removal(unit.unit(), "it has no earlier release"))
+                        .toList(),
+                List.of());
+    }
+
     /** The order of the copies of one manifest. Those that serve come last, so that others serve meanwhile. */
     private enum Turn {
         NO_NEW_PROCESS,

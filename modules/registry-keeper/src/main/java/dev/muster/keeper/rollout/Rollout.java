@@ -58,6 +58,7 @@ public final class Rollout {
     private final List<Manifest> displaced = new ArrayList<>();
 
     private final DeployedUnits deployed = new DeployedUnits();
+    private final List<Outcome> outcomes = new ArrayList<>();
 
     private Optional<String> setback = Optional.empty();
     private RolloutStep step = new Pending();
@@ -120,6 +121,11 @@ public final class Rollout {
     /** Says where its other lines are. */
     public Optional<String> logHint() {
         return step instanceof Failed failed ? failed.logHint() : Optional.empty();
+    }
+
+    void moveOutcomesTo(List<Outcome> receiver) {
+        receiver.addAll(outcomes);
+        outcomes.clear();
     }
 
     public void force() {
@@ -232,6 +238,9 @@ public final class Rollout {
         if (change.verb() == PlannedChange.Verb.REPLACE) {
             return guard(unit, Optional.of(next), now, guard -> deploy(unit, next, false, guard));
         }
+        if (target.isPrepared()) {
+            unit.deployer().ifPresent(deployer -> deployer.skipBefore(next));
+        }
         units.load(unit, next);
         if (change.verb() == PlannedChange.Verb.UPDATE) {
             say("has the new manifest, and " + change.way());
@@ -273,14 +282,14 @@ public final class Rollout {
     }
 
     private RolloutStep deploy(Unit unit, Manifest manifest, boolean isNew, Optional<StopGuard> guard) {
-
-        unit.deployer()
-                .orElseThrow()
-                .deploy(
-                        manifest,
-                        new DeploymentOptions(
-                                isForced, deployed.hasCopyOf(manifest) || (isNew && hasRunningCopy(manifest)), isNew));
+        boolean isPrepared =
+                target().isPrepared() || deployed.hasCopyOf(manifest) || (isNew && hasRunningCopy(manifest));
+        unit.deployer().orElseThrow().deploy(manifest, new DeploymentOptions(isForced, isPrepared, isNew));
         return awaitDeployment(new Deploying(unit, guard));
+    }
+
+    private Target target() {
+        return remaining.getFirst().target().orElseThrow();
     }
 
     private boolean hasRunningCopy(Manifest manifest) {
@@ -341,6 +350,8 @@ public final class Rollout {
             say(deployer.progress());
             return deploying;
         }
+        outcomes.add(new Outcome(
+                target().manifest(), Optional.of(deployer.progress()).filter(failure -> !deployer.hasSucceeded())));
         if (deployer.hasSucceeded()) {
             deployed.add(unit);
             return done(deployer.progress());

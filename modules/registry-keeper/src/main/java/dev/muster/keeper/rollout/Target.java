@@ -8,5 +8,15 @@ import dev.muster.keeper.manifest.Manifest;
  *
  * @param variables the digest of its files of variables
  * @param isAlwaysReplaced whether its process is replaced even without a change
+ * @param isPrepared whether its command {@code before} is left out
  */
-public record Target(Manifest manifest, String variables, boolean isAlwaysReplaced) {}
+public record Target(Manifest manifest, String variables, boolean isAlwaysReplaced, boolean isPrepared) {
+    public Target(Manifest manifest, String variables, boolean isAlwaysReplaced) {
+        this(manifest, variables, isAlwaysReplaced, false);
+    }
+
+    /** Returns the same as the target of a rollback. */
+    public Target prepared() {
+        return new Target(manifest, variables, isAlwaysReplaced, true);
+    }
+}

@@ -89,6 +89,11 @@ public final class UnitDeployer {
         act.run();
     }
 
+    /** Lets a manifest start without its command {@code before}. Call it before {@link #load}. */
+    public void skipBefore(Manifest manifest) {
+        deployments.skipBefore(manifest);
+    }
+
     /** Keeps a manifest out of force until its deployment has succeeded, also for the next keeper. */
     public void withhold(Manifest target) {
         deployments.withhold(target);

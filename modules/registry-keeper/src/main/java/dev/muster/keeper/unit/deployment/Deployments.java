@@ -79,6 +79,11 @@ public final class Deployments {
         processes.all().forEach(process -> process.reload(manifest));
     }
 
+    /** Counts the command {@code before} of a manifest as done. */
+    public void skipBefore(Manifest manifest) {
+        manifests.prepared(manifest);
+    }
+
     /** Keeps a manifest out of force until its deployment has succeeded. */
     public void withhold(Manifest target) {
         UnitProcess serving = processes.serving();

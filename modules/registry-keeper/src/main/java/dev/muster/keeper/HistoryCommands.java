@@ -1,0 +1,282 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper;
+
+import static dev.muster.keeper.control.Messages.flag;
+import static dev.muster.keeper.control.Messages.requiredText;
+import static dev.muster.keeper.control.Messages.waitFor;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import dev.muster.config.FileProblem;
+import dev.muster.files.DurableFile;
+import dev.muster.keeper.history.Histories;
+import dev.muster.keeper.history.History;
+import dev.muster.keeper.history.Release;
+import dev.muster.keeper.history.ReleaseFiles;
+import dev.muster.keeper.manifest.FilePermissionCheck;
+import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.manifest.Manifests;
+import dev.muster.keeper.manifest.NameRules;
+import dev.muster.keeper.rollout.HostUnits;
+import dev.muster.keeper.rollout.Operations;
+import dev.muster.keeper.rollout.Plan;
+import dev.muster.keeper.rollout.Target;
+import dev.muster.keeper.unit.Unit;
+import dev.muster.keeper.unit.context.KeeperContext;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The commands {@code history} and {@code rollback} of the control socket. They run on its threads. Thread-safe. */
+final class HistoryCommands {
+    private final KeeperConfig config;
+    private final HostUnits units;
+    private final Operations operations;
+    private final RolloutCommands rollouts;
+    private final Histories histories;
+    private final KeeperContext context;
+
+    private volatile Optional<Rollback> lastRollback = Optional.empty();
+
+    private record Rollback(String name, String release, String rollout) {}
+
+    /** The copies of a manifest at one moment. */
+    private record Copies(List<Manifest> inForce, boolean areStopped, boolean areReady) {}
+
+    /** The same with their history. */
+    private record View(History history, List<Release> inForce, Copies copies) {
+        Set<String> ids() {
+            return inForce.stream().map(Release::id).collect(Collectors.toSet());
+        }
+
+        /** A release that is in force and has never served comes first. */
+        List<Release> releases() {
+            List<Release> all = new ArrayList<>(history.releases());
+            for (Release release : inForce) {
+                if (all.stream().noneMatch(known -> known.id().equals(release.id()))) {
+                    all.add(0, release);
+                }
+            }
+            return all;
+        }
+
+        String state(Release release) {
+            if (!ids().contains(release.id())) {
+                return switch (release.standing()) {
+                    case GOOD -> "earlier";
+                    case WITHDRAWN -> "withdrawn";
+                    case FAILED -> "failed";
+                };
+            }
+            if (ids().size() > 1) {
+                return "partial";
+            }
+            if (copies.areStopped()) {
+                return "stopped";
+            }
+            return copies.areReady() ? "current" : "unready";
+        }
+    }
+
+    HistoryCommands(
+            KeeperConfig config,
+            HostUnits units,
+            Operations operations,
+            RolloutCommands rollouts,
+            Histories histories,
+            KeeperContext context) {
+        this.config = config;
+        this.units = units;
+        this.operations = operations;
+        this.rollouts = rollouts;
+        this.histories = histories;
+        this.context = context;
+    }
+
+    JsonObject history(JsonObject request) {
+        String name = name(request);
+        Optional<JsonObject> busy = flag(request, "wait") ? onLoop(() -> rollouts.busy(request)) : Optional.empty();
+        return busy.orElseGet(() -> {
+            View view = view(name);
+            JsonArray releases = new JsonArray();
+            for (Release release : view.releases()) {
+                JsonObject json = new JsonObject();
+                json.addProperty("release", release.id());
+                json.addProperty("state", view.state(release));
+                json.addProperty("atMillis", release.atMillis());
+                json.addProperty("version", release.version());
+                json.addProperty("cause", release.cause());
+                releases.add(json);
+            }
+            JsonObject answer = new JsonObject();
+            answer.add("releases", releases);
+            view.history().previous(view.ids()).ifPresent(release -> answer.addProperty("previous", release.id()));
+            return answer;
+        });
+    }
+
+    JsonObject rollback(JsonObject request) {
+        String name = name(request);
+        return onLoop(() -> busy(request, name))
+                .orElseGet(() -> flag(request, "remove") ? remove(request, name) : restore(request, name));
+    }
+
+    /** A command that is repeated while its rollback runs gets that target, because it would otherwise go back twice. */
+    private Optional<JsonObject> busy(JsonObject request, String name) {
+        Optional<JsonObject> busy = rollouts.busy(request);
+        busy.ifPresent(answer -> lastRollback
+                .filter(last -> last.name().equals(name) && !request.has("to"))
+                .filter(last -> operations
+                        .find(last.rollout())
+                        .filter(rollout -> !rollout.isOver())
+                        .isPresent())
+                .ifPresent(last -> answer.addProperty("to", last.release())));
+        return busy;
+    }
+
+    private JsonObject restore(JsonObject request, String name) {
+        View view = view(name);
+        Release release = request.has("to") ? named(view, name, requiredText(request, "to")) : previous(view, name);
+        boolean isInForce = view.ids().equals(Set.of(release.id()));
+        if (!isInForce) {
+            ReleaseFiles.change(release).ifPresent(change -> {
+                throw new IllegalArgumentException("release " + release.id() + " of " + name + " cannot return: "
+                        + change + " (expected: the files with which it has served); nothing was changed");
+            });
+        }
+        Manifests defined = rollouts.read(Map.of(name, release.text()));
+        List<String> problems =
+                new ArrayList<>(Stream.ofNullable(defined.problems().get(name)).toList());
+        // Two releases have the same text if only their files differ.
+        boolean looksUnchanged = !isInForce
+                && view.inForce().stream().allMatch(each -> each.text().equals(release.text()));
+        List<Manifest> copies = defined.units().stream()
+                .filter(manifest -> manifest.name().equals(name))
+                .toList();
+        List<Target> targets = RolloutCommands.targets(copies, looksUnchanged, problems).stream()
+                .map(Target::prepared)
+                .toList();
+        JsonObject answer = rollouts.begin(
+                request, defined, problems, () -> Plan.of(units, targets, defined, Plan.Removal.SURPLUS_COPIES), () -> {
+                    write(name, release.text());
+                    histories.returningTo(name, release.id());
+                });
+        answer.addProperty("release", release.id());
+        if (answer.has("rollout")) {
+            lastRollback = Optional.of(
+                    new Rollback(name, release.id(), answer.get("rollout").getAsString()));
+        }
+        return answer;
+    }
+
+    /** Takes back the first deployment of a manifest, and touches no other unit. */
+    private JsonObject remove(JsonObject request, String name) {
+        return rollouts.begin(request, rollouts.read(Map.of()), List.of(), () -> Plan.removing(units, name), () -> {
+            try {
+                DurableFile.delete(file(name));
+            } catch (IOException e) {
+                throw unwritable(e);
+            }
+            histories.removed(name);
+        });
+    }
+
+    private static Release previous(View view, String name) {
+        return view.history()
+                .previous(view.ids())
+                .orElseThrow(() -> new IllegalArgumentException(name + " has no earlier release (expected: one that has"
+                        + " served, and has neither failed nor been withdrawn); see 'muster keeper history " + name
+                        + "'"));
+    }
+
+    private static Release named(View view, String name, String id) {
+        return Stream.concat(
+                        view.history().find(id).filter(Release::hasServed).stream(),
+                        view.inForce().stream().filter(release -> release.id().equals(id)))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("release " + id + " (expected: one with which " + name
+                        + " has served on this host); see 'muster keeper history " + name + "'"));
+    }
+
+    /** With the former text in the file, a reboot and the next {@code apply} keep the rollback. */
+    private void write(String name, String text) {
+        Path file = file(name);
+        // The write follows a link, which another user may control.
+        Optional<String> distrust = Optional.of(file)
+                .filter(path -> Files.exists(path, LinkOption.NOFOLLOW_LINKS))
+                .flatMap(FilePermissionCheck::problem)
+                .or(() -> FilePermissionCheck.problem(config.manifests()));
+        if (distrust.isPresent()) {
+            throw new IllegalArgumentException(distrust.get() + "; nothing was changed");
+        }
+        try {
+            DurableFile.replace(
+                    file,
+                    text.getBytes(StandardCharsets.UTF_8),
+                    Files.exists(file)
+                            ? PosixFilePermissions.asFileAttribute(Files.getPosixFilePermissions(file))
+                            : DurableFile.OWNER_ONLY);
+        } catch (IOException e) {
+            throw unwritable(e);
+        }
+    }
+
+    private IllegalArgumentException unwritable(IOException e) {
+        return new IllegalArgumentException(
+                FileProblem.text(e) + " (expected: a keeper that can write to " + config.manifests()
+                        + ", because a rollback puts the former manifest back); nothing was changed",
+                e);
+    }
+
+    private Path file(String name) {
+        return config.manifests().resolve(name + ".yaml");
+    }
+
+    private String name(JsonObject request) {
+        String name = requiredText(request, "unit");
+        if (!NameRules.isName(name)) {
+            throw new IllegalArgumentException("unit " + name + " (expected: the name of a manifest, without .yaml)");
+        }
+        String manifest = onLoop(
+                () -> units.find(name).map(unit -> unit.manifest().name()).orElse(name));
+        if (!manifest.equals(name)) {
+            throw new IllegalArgumentException("unit " + name + " is a copy (expected: its manifest " + manifest
+                    + ", whose copies share one history)");
+        }
+        return name;
+    }
+
+    private View view(String name) {
+        Copies copies = onLoop(() -> {
+            List<Unit> all = units.named(name);
+            return new Copies(
+                    HistoryRecorder.inForce(all),
+                    all.stream().noneMatch(Unit::isWanted),
+                    all.stream().filter(Unit::isWanted).allMatch(Unit::isReady));
+        });
+        History history = waitFor(histories.read(name));
+        return new View(
+                history,
+                copies.inForce().stream()
+                        .map(manifest ->
+                                history.releaseOf(manifest, context.clock().instant()))
+                        .toList(),
+                copies);
+    }
+
+    private <T> T onLoop(Supplier<T> task) {
+        return waitFor(CompletableFuture.supplyAsync(task, context.loop()));
+    }
+}

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper;
+
+import dev.muster.keeper.history.Histories;
+import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.rollout.HostUnits;
+import dev.muster.keeper.rollout.Operations;
+import dev.muster.keeper.rollout.Outcome;
+import dev.muster.keeper.unit.Unit;
+import dev.muster.keeper.unit.UnitDeployer;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Tells the histories which manifests serve. It watches the units, and so also sees a start without a deployment, and a deployment
+ * that the previous keeper has begun. Confined to the keeper's event loop.
+ */
+final class HistoryRecorder {
+    private final HostUnits units;
+    private final Operations operations;
+    private final Histories histories;
+
+    /** By the name of a manifest: the text that the history knows, and the text with which a deployment has succeeded since. */
+    private final Map<String, String> reported = new HashMap<>();
+
+    private final Map<String, String> deployed = new HashMap<>();
+
+    HistoryRecorder(HostUnits units, Operations operations, Histories histories) {
+        this.units = units;
+        this.operations = operations;
+        this.histories = histories;
+    }
+
+    /** Has to follow each tick of the operations, before another rollout can begin. */
+    void tick(Instant now) {
+        for (Outcome outcome : operations.takeOutcomes()) {
+            Manifest manifest = outcome.manifest();
+            outcome.failure()
+                    .ifPresentOrElse(
+                            reason -> histories.failed(manifest, reason, now),
+                            () -> deployed.put(
+                                    manifest.name(), manifest.source().text()));
+        }
+        if (operations.isBusy()) {
+            return;
+        }
+        Map<String, List<Unit>> byManifest = units.all().stream()
+                .filter(unit -> unit.manifest().hasProcess())
+                .collect(Collectors.groupingBy(unit -> unit.manifest().name()));
+        reported.keySet().retainAll(byManifest.keySet());
+        byManifest.forEach((name, copies) -> observe(name, copies, now));
+        deployed.clear();
+    }
+
+    /** Returns the manifest of each copy: that of its process, or else of its next one. */
+    static List<Manifest> inForce(List<Unit> copies) {
+        return copies.stream()
+                .flatMap(unit -> unit.deployer().stream())
+                .map(UnitDeployer::deployed)
+                .toList();
+    }
+
+    private void observe(String name, List<Unit> copies, Instant now) {
+        List<Manifest> manifests = inForce(copies);
+        String text = manifests.get(0).source().text();
+        boolean isDeployed = text.equals(deployed.get(name));
+        boolean isNew = !text.equals(reported.get(name)) && copies.stream().anyMatch(Unit::isReady);
+        if ((isDeployed || isNew)
+                && manifests.stream().allMatch(each -> each.source().text().equals(text))) {
+            reported.put(name, text);
+            histories.served(manifests.get(0), isDeployed, now);
+        }
+    }
+}

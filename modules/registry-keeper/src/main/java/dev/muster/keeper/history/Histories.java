@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.history;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonParseException;
+import dev.muster.config.FileProblem;
+import dev.muster.host.DaemonThreads;
+import dev.muster.keeper.disk.ChecksummedFile;
+import dev.muster.keeper.disk.DamagedFileException;
+import dev.muster.keeper.manifest.Manifest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores the {@link History} of each manifest in a file. All calls return at once, and take effect in their order on one thread, so
+ * that a large release does not delay the supervision. A history that the disk refuses stays in memory. Thread-safe.
+ */
+public final class Histories implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Histories.class);
+    private static final Gson JSON = new Gson();
+    private static final int CLOSE_SECONDS = 2;
+    private static final int MAX_CAUSE_CHARS = 500;
+
+    private final Path directory;
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(DaemonThreads.named("muster-history"));
+    private final Map<String, History> unsaved = new HashMap<>();
+
+    /** Creates the directory with its first file. */
+    public Histories(Path directory) {
+        this.directory = directory;
+    }
+
+    /** Fails with an IllegalArgumentException if the file cannot be read. */
+    public CompletableFuture<History> read(String name) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return load(name);
+                    } catch (IOException e) {
+                        throw new IllegalArgumentException(
+                                "cannot read the history of " + name + ": " + FileProblem.text(e), e);
+                    }
+                },
+                thread);
+    }
+
+    /**
+     * All copies serve with this manifest.
+     *
+     * @param isDeployed whether a deployment has just started them. Otherwise they may run other files than the disk has now
+     */
+    public void served(Manifest manifest, boolean isDeployed, Instant now) {
+        change(
+                manifest.name(),
+                history -> !isDeployed && history.hasServedLast(manifest)
+                        ? history
+                        : history.served(Release.of(manifest, ReleaseFiles.of(manifest), now)));
+    }
+
+    public void failed(Manifest manifest, String reason, Instant now) {
+        String cause = reason.substring(0, Math.min(reason.length(), MAX_CAUSE_CHARS));
+        change(manifest.name(), history -> history.failed(Release.of(manifest, ReleaseFiles.of(manifest), now), cause));
+    }
+
+    /** A rollback begins. */
+    public void returningTo(String name, String id) {
+        change(name, history -> history.returningTo(id));
+    }
+
+    /** The first release of a manifest is taken back. */
+    public void removed(String name) {
+        change(name, History::removed);
+    }
+
+    private void change(String name, UnaryOperator<History> change) {
+        thread.execute(() -> {
+            try {
+                History before = load(name);
+                History after = change.apply(before);
+                if (!after.equals(before) || unsaved.containsKey(name)) {
+                    unsaved.put(name, after);
+                    Files.createDirectories(directory);
+                    ChecksummedFile.replace(file(name), JSON.toJson(after));
+                    unsaved.remove(name);
+                }
+            } catch (IOException e) {
+                LOG.warn(
+                        "cannot save the history of {}, so the next keeper lacks its last change: {}",
+                        name,
+                        FileProblem.text(e));
+            }
+        });
+    }
+
+    private History load(String name) throws IOException {
+        History inMemory = unsaved.get(name);
+        if (inMemory != null) {
+            return inMemory;
+        }
+        try {
+            return ChecksummedFile.read(file(name))
+                    .map(text -> JSON.fromJson(text, History.class))
+                    .orElse(History.EMPTY);
+        } catch (DamagedFileException | JsonParseException e) {
+            LOG.warn("{} is damaged, so the history of {} begins anew", file(name), name);
+            return History.EMPTY;
+        }
+    }
+
+    private Path file(String name) {
+        return directory.resolve(name + ".history");
+    }
+
+    @Override
+    public void close() {
+        thread.shutdown();
+        try {
+            if (!thread.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
+                LOG.warn("the last changes of the histories may be lost");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

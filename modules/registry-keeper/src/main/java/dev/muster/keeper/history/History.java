@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.history;
+
+import dev.muster.keeper.manifest.Manifest;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The releases of one manifest. The good ones form a stack: a deployment pushes its release, and a rollback withdraws all above its
+ * target when it begins. So a second rollback goes further back, and an interrupted one chooses the same target again. Immutable.
+ *
+ * @param releases the newest first
+ * @param last the id of the release that all copies have served last; empty if there is none
+ */
+public record History(List<Release> releases, String last) {
+    public static final History EMPTY = new History(List.of(), "");
+
+    /** Good releases are counted apart from the others, so that a series of failures displaces none. */
+    static final int REMEMBERED = 10;
+
+    public History {
+        releases = List.copyOf(releases);
+    }
+
+    public Optional<Release> find(String id) {
+        return releases.stream().filter(release -> release.id().equals(id)).findFirst();
+    }
+
+    /** Returns the release of a manifest that is in force. A stopped unit can have one that has never served. */
+    public Release releaseOf(Manifest manifest, Instant now) {
+        return Stream.concat(find(last).stream(), releases.stream())
+                .filter(release -> release.hasServed()
+                        && release.text().equals(manifest.source().text()))
+                .findFirst()
+                .orElseGet(() -> Release.of(manifest, Map.of(), now));
+    }
+
+    boolean hasServedLast(Manifest manifest) {
+        return find(last)
+                .filter(release -> release.text().equals(manifest.source().text()))
+                .isPresent();
+    }
+
+    /** Returns the target of a rollback. {@code inForce} has the ids of the releases of all copies. */
+    public Optional<Release> previous(Set<String> inForce) {
+        return releases.stream()
+                .filter(release -> release.isGood() && !inForce.equals(Set.of(release.id())))
+                .findFirst();
+    }
+
+    History served(Release release) {
+        return new History(withFirst(release.served()), release.id());
+    }
+
+    /** A release that serves on is not to blame for the failure of a further process. */
+    History failed(Release release, String reason) {
+        return release.id().equals(last)
+                ? this
+                : new History(
+                        withFirst(find(release.id())
+                                .filter(Release::hasServed)
+                                .orElse(release)
+                                .failed(release.atMillis(), reason)),
+                        last);
+    }
+
+    /** A rollback to this release begins. */
+    History returningTo(String id) {
+        boolean isInStack = find(id).filter(Release::isGood).isPresent();
+        boolean isAbove = isInStack;
+        List<Release> next = new ArrayList<>();
+        for (Release release : releases) {
+            if (release.id().equals(id)) {
+                isAbove = false;
+                next.add(id.equals(last) ? release.served() : release);
+            } else {
+                next.add(isAbove && release.isGood() ? release.withdrawn() : release);
+            }
+        }
+        return new History(next, last);
+    }
+
+    /** The unit is removed, because its first release is taken back. */
+    History removed() {
+        return new History(
+                releases.stream()
+                        .map(release -> release.id().equals(last) ? release.withdrawn() : release)
+                        .toList(),
+                "");
+    }
+
+    private List<Release> withFirst(Release first) {
+        List<Release> kept = new ArrayList<>(List.of(first));
+        for (Release release : releases) {
+            long alike = kept.stream()
+                    .filter(other -> other.isGood() == release.isGood())
+                    .count();
+            if (!release.id().equals(first.id())
+                    && (alike < REMEMBERED || release.id().equals(last))) {
+                kept.add(release);
+            }
+        }
+        return kept;
+    }
+}

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.history;
+
+import dev.muster.keeper.manifest.Manifest;
+import java.time.Instant;
+import java.util.Map;
+
+/**
+ * A manifest together with the files of its program. Immutable. Part of the file of a {@link History}.
+ *
+ * @param id that of the key {@code release}, or else a digest of text and files
+ * @param atMillis when it has last begun to serve, or has failed
+ * @param text the whole manifest
+ * @param files see {@link ReleaseFiles}
+ * @param cause why its deployment has failed; otherwise empty
+ */
+public record Release(
+        String id,
+        long atMillis,
+        String version,
+        String text,
+        Map<String, String> files,
+        Standing standing,
+        boolean hasServed,
+        String cause) {
+
+    /** Whether a rollback may choose a release. */
+    public enum Standing {
+        GOOD,
+        /** A rollback has left or skipped it. */
+        WITHDRAWN,
+        /** Its last deployment has failed. */
+        FAILED
+    }
+
+    /** Returns a release that has not served yet. */
+    public static Release of(Manifest manifest, Map<String, String> files, Instant now) {
+        String text = manifest.source().text();
+        return new Release(
+                manifest.release().orElseGet(() -> ReleaseFiles.digest(text + files)),
+                now.toEpochMilli(),
+                manifest.listing().map(Manifest.Listing::version).orElse(""),
+                text,
+                files,
+                Standing.GOOD,
+                false,
+                "");
+    }
+
+    boolean isGood() {
+        return standing == Standing.GOOD;
+    }
+
+    Release served() {
+        return new Release(id, atMillis, version, text, files, Standing.GOOD, true, "");
+    }
+
+    Release withdrawn() {
+        return new Release(id, atMillis, version, text, files, Standing.WITHDRAWN, hasServed, "");
+    }
+
+    Release failed(long failedAtMillis, String reason) {
+        return new Release(id, failedAtMillis, version, text, files, Standing.FAILED, hasServed, reason);
+    }
+}
