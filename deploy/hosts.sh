@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # Installs and runs a cluster on several hosts over ssh. This file reads the arguments, and has the parts that
 # need no plan. In the folder "hosts", ssh.sh runs functions on hosts, planner.sh gets a plan from a Java program, which makes
-# all decisions, and steps.sh has its steps. The files on-host*.sh contain the functions that run on the hosts.
+# all decisions, and steps.sh and release-steps.sh have its steps. The files on-host*.sh contain the functions that run on
+# the hosts.
 set -euo pipefail
 
 usage() {
@@ -23,11 +24,17 @@ usage: hosts.sh COMMAND HOST... [OPTION...]
   remove LOST HOST...      removes the host LOST from the cluster; HOST... are the other hosts. After "setup", this also
                            drains and stops the services on LOST, and ends its access
   replace LOST NEW HOST...  replaces the host LOST by the host NEW, which gets its role; HOST... are the other hosts
-  renew HOST...            replaces the certificates of all nodes, keepers and clients; nothing is restarted
+  renew HOST...            replaces the certificates of all nodes, keepers, deployed services and clients; nothing is restarted
   renew --authority HOST...  creates another certificate authority, which the nodes trust besides the old one
   renew --drop-old HOST...   makes the nodes trust only the new authority, and restarts one after the other
   down HOST...             stops the nodes; their data stays
+  deploy NAME.yaml ARTIFACT HOST...  copies a file or a directory to these hosts as a new release of the service NAME, and
+                           deploys it host by host. After a failure, all hosts return to their former release.
+                           Continues an interrupted run. "muster keeper init" prints a manifest
+  rollback NAME HOST...    returns the service NAME to its previous release on these hosts
 
+  --keyspace KEYSPACE  "deploy" lets the service use this keyspace; can be repeated
+  --to RELEASE  "rollback" changes to this release; "muster keeper history NAME" on a host lists them
   --services HOST,...  "setup" and "add" install these hosts with a keeper and without a node. The cluster remembers them.
   --backups HOST,...  "setup" puts the daily backups on these hosts (the first two nodes)
   --tls FOLDER  the certificate authority and the certificate of the operator (./tls). The first run creates the folder;
@@ -43,6 +50,8 @@ usage: hosts.sh COMMAND HOST... [OPTION...]
   --timeout SECONDS  how long the nodes may take to start and to catch up (300)
 
 HOST... are all hosts that have a node. Those that do not answer are left out; the exit code is then 5.
+For "deploy" and "rollback", HOST... are the hosts of the service, and all have to answer. They need --tls only to give the
+service a certificate or a keyspace.
 
 HOST is a destination for ssh: a name or an address, optionally with USER@ before it. The user must be root or have sudo
 without a password. MUSTER_SSH_OPTIONS can contain further options for ssh, such as "-F my-ssh-config".
@@ -62,6 +71,10 @@ source "$here/hosts/ssh.sh"
 source "$here/hosts/planner.sh"
 # shellcheck source=deploy/hosts/steps.sh
 source "$here/hosts/steps.sh"
+# shellcheck source=deploy/hosts/checksum.sh
+source "$here/hosts/checksum.sh"
+# shellcheck source=deploy/hosts/release-steps.sh
+source "$here/hosts/release-steps.sh"
 
 status() {
   local host result=2 inventory=''
@@ -99,10 +112,18 @@ down() {
 }
 
 command=${1:-} hosts=() insecure='' at_once='' renewal='' timeout_seconds=300 backup='' tls=tls
-cluster='' dry_run='' lost='' new='' start_empty='' services=() backups=()
+cluster='' dry_run='' lost='' new='' start_empty='' services=() backups=() keyspaces=() to=''
+# The arguments before the hosts, and how many the command has.
+operands=() operand_count=0
+case $command in deploy) operand_count=2 ;; rollback) operand_count=1 ;; esac
 if [[ $command == --help || $command == -h ]]; then usage; exit; fi
 shift || true
 while (($# > 0)); do
+  if ((${#operands[@]} < operand_count)) && [[ $1 != -* ]]; then
+    operands+=("$1")
+    shift
+    continue
+  fi
   case $1 in
     --help | -h) usage; exit ;;
     --insecure) insecure=yes ;;
@@ -132,6 +153,18 @@ while (($# > 0)); do
       [[ $command == renew && -z $renewal ]] || code=3 fail "$command: $1 (expected: only with renew, and only one of them)"
       renewal=${1#--}
       ;;
+    --keyspace)
+      [[ $command == deploy && ${2:-} =~ ^[a-zA-Z0-9][a-zA-Z0-9._-]*\*?$ ]] ||
+        code=3 fail "$command: --keyspace ${2:-without a name} (expected: only with deploy, and the name of a keyspace)"
+      keyspaces+=("$2")
+      shift
+      ;;
+    --to)
+      [[ $command == rollback && ${2:-} =~ ^[0-9a-f]{12}$ ]] ||
+        code=3 fail "$command: --to ${2:-without a release} (expected: only with rollback, and the 12 characters of a release)"
+      to=$2
+      shift
+      ;;
     --restore)
       [[ -f ${2:-} && -r $2 ]] || code=3 fail "--restore: ${2:-nothing} (expected: a backup that this user can read)"
       backup=$2
@@ -154,7 +187,7 @@ while (($# > 0)); do
 done
 tls=$(readlink -m -- "$tls")
 case $command in
-  setup | up | status | restart | add | remove | replace | renew | down) ;;
+  setup | up | status | restart | add | remove | replace | renew | down | deploy | rollback) ;;
   *) usage >&2; code=3 fail "${command:-no command}: unknown command" ;;
 esac
 if [[ -n $at_once && $command != restart && $command != setup && $renewal != drop-old ]]; then
@@ -167,7 +200,10 @@ fi
 twice=$(printf '%s\n' "${hosts[@]##*@}" "${services[@]##*@}" | sort | uniq -d | paste -s -d ' ')
 [[ -z $twice ]] || code=3 fail "$twice: listed twice (expected: each host once)"
 most=5
-case $command in remove) most=6 ;; replace) most=7 ;; esac
+case $command in remove) most=6 ;; replace) most=7 ;; deploy | rollback) most=100 ;; esac
+if ((operand_count > 0 && ${#hosts[@]} == 0)); then
+  code=3 fail "$command: no host (expected: deploy NAME.yaml ARTIFACT HOST..., or rollback NAME HOST...)"
+fi
 ((${#hosts[@]} >= 1 && ${#hosts[@]} <= most)) || code=3 fail "$command: ${#hosts[@]} hosts (expected: 1 to $most)"
 
 # From here on, hosts are those of the cluster after the command.
@@ -194,6 +230,11 @@ trap 'rm -rf -- "$work"' EXIT
 case $command in
   status) status ;;
   down) down ;;
+  deploy | rollback)
+    find_distribution
+    release='' # These commands use the programs that each host has.
+    follow_plan
+    ;;
   *)
     find_distribution
     follow_plan

@@ -70,6 +70,7 @@ survey_layout() {
   if [[ -e $exposed_tokens ]]; then echo "exposed yes"; fi
   if keeper_runs; then echo "keeper runs"; fi
   if [[ -e $tls/keeper.pem ]]; then echo "keeper-certificate $(certificates_in "$tls/keeper.pem" | sed -n 1p)"; fi
+  certified_services | sed 's/^/service /'
   backup_units | sed -n 's/^[^ ]* run /backups /p'
 }
 

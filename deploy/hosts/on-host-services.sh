@@ -13,6 +13,7 @@ keep_services() {
   if ! has_endpoints "${endpoints[@]}"; then
     { grep -v '^[[:space:]]*MUSTER_ENDPOINTS=' "$environment" || true; echo "MUSTER_ENDPOINTS=$2"; } | put_environment
   fi
+  update_service_variables
   if [[ $1 == always ]]; then
     use
     write_keeper_files
@@ -28,15 +29,21 @@ uses_former_certificate() { [[ $tls/keeper.pem -nt $keeper_data/keeper.pid ]] &&
 
 # Runs a command of Muster with the endpoints and the credentials of the keeper.
 as_keeper() (
-  local name value endpoints
+  local name value
   for name in MUSTER_{CACERT,CERT,KEY,TOKEN,TOKEN_FILE}; do
     value=$(variable "$name")
     if [[ -n $value ]]; then export "$name=$value"; fi
   done
-  endpoints=$(variable MUSTER_ENDPOINTS)
-  [[ -n $endpoints ]] || endpoints=$(peers "$settings" | sed -E 's/^[^=]*=//; s/ .*//' | paste -s -d ,)
-  exec "$programs/bin/muster" "$@" --endpoints "$endpoints"
+  exec "$programs/bin/muster" "$@" --endpoints "$(keeper_endpoints)"
 )
+
+# Prints the client ports of the nodes, with commas between them.
+keeper_endpoints() {
+  local endpoints
+  endpoints=$(variable MUSTER_ENDPOINTS)
+  if [[ -z $endpoints && -r $settings ]]; then endpoints=$(peers "$settings" | sed -E 's/^[^=]*=//; s/ .*//' | paste -s -d ,); fi
+  echo "$endpoints"
+}
 
 host_name() { tr '[:upper:]' '[:lower:]' </proc/sys/kernel/hostname; }
 

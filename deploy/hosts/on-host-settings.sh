@@ -67,6 +67,7 @@ write_settings() {
   elif [[ $(peers "$settings") != "$(printf '%s\n' "${@:2}")" ]]; then
     with_peers "${@:2}" | put 0644 "$settings"
   fi
+  update_service_variables
 }
 
 # Sets "bootstrap", which a node reads at its next start. The file keeps its time, so that "start" restarts no keeper, and

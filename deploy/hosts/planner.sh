@@ -89,7 +89,7 @@ make_plan() {
 # Carries out the command. A plan that ends with a question is continued by another one, which knows the answers.
 follow_plan() {
   local lines line fields targets
-  collect_facts
+  if ((${#operands[@]} > 0)); then collect_service_facts; else collect_facts; fi
   while :; do
     make_plan
     # A JVM prints its warnings to the same stream, and so may the login shell of a host.

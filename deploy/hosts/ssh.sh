@@ -19,7 +19,7 @@ on() {
     if [ "$(id -u)" = 0 ]; then exec bash -s -- $SSH_CONNECTION; else exec sudo -n bash -s -- $SSH_CONNECTION; fi'\' \
     < <(
       printf 'release=%q further_settings=%q further_keys=%q\n' "$release" "$further_settings" "$further_keys"
-      cat -- "$here"/hosts/pem.sh "$here"/hosts/on-host*.sh
+      cat -- "$here"/hosts/{pem,checksum}.sh "$here"/hosts/on-host*.sh
       printf '%q ' "$@"
       echo '; exit'
       cat

@@ -16,7 +16,14 @@ enum Command {
     /** {@code renew --authority}. */
     AUTHORITY,
     /** {@code renew --drop-old}. */
-    DROP_OLD;
+    DROP_OLD,
+    DEPLOY,
+    ROLLBACK;
+
+    /** Whether it concerns one service, and not the cluster. */
+    boolean changesRelease() {
+        return this == DEPLOY || this == ROLLBACK;
+    }
 
     boolean renews() {
         return this == RENEW || this == AUTHORITY || this == DROP_OLD;

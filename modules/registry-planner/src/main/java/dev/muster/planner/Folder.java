@@ -87,6 +87,11 @@ record Folder(
         return files.contains(name + ".pem");
     }
 
+    /** Whether {@code deploy} has given this host the certificate of a service. */
+    boolean hasDeployed(String service, Host host) {
+        return hasCertificate(service) && files.contains(service + "@" + host.name() + ".deployed");
+    }
+
     boolean canIssue() {
         return files.contains("ca" + KEY);
     }

@@ -78,6 +78,17 @@ final class PlanBuilder {
         return answers;
     }
 
+    /** Like {@link #ask}, for a topic about which the script asks one host after the other. */
+    Facts askOne(Topic topic, Host host, StepKind question, String... arguments) {
+        Facts answer = input.about(topic).get(host.destination());
+        if (answer == null) {
+            on(List.of(host), question, arguments);
+            throw new End();
+        }
+        steps.clear();
+        return answer;
+    }
+
     void problem(String text) {
         problems.add(text);
     }

@@ -47,6 +47,8 @@ final class Planner {
         try {
             if (input.request().command() == Command.STATUS) {
                 Status.report(input, plan);
+            } else if (input.request().command().changesRelease()) {
+                new ReleasePlanner(input, plan).run();
             } else {
                 new Planner(withRoleOfLostHost(input), plan).run();
             }
@@ -109,7 +111,8 @@ final class Planner {
                 layout.installRelease();
                 renewal.dropAuthority();
             }
-            case STATUS -> throw new IllegalStateException("the status needs no validation of the cluster");
+            case STATUS, DEPLOY, ROLLBACK ->
+                throw new IllegalStateException(request.command() + " needs no validation of the cluster");
         }
         List<String> leftOut = Stream.of(
                         cluster.survey().absent(), layout.services().leftOut())

@@ -18,6 +18,7 @@ final class Renewal {
     private final Certificates certificates;
     private final Layout layout;
     private final Restarts restarts;
+    private final ServiceRenewal deployed;
     private final PlanBuilder plan;
 
     Renewal(
@@ -33,6 +34,10 @@ final class Renewal {
         this.cluster = cluster;
         this.certificates = certificates;
         this.restarts = restarts;
+        this.deployed = new ServiceRenewal(
+                folder,
+                Stream.concat(cluster.hosts().stream(), layout.services().hosts().stream())
+                        .toList());
         this.plan = plan;
     }
 
@@ -48,6 +53,9 @@ final class Renewal {
                     "the last replacement of the authority has not ended on all hosts (expected: first the end of that, which"
                             + " also gives the new authority to hosts that missed it); run: "
                             + certificates.renew("--drop-old "));
+        } else if (command == Command.DROP_OLD && folder.isReplacing()) {
+            // Such a service would lose its access.
+            deployed.omissions().ifPresent(plan::problem);
         } else if (command == Command.DROP_OLD && !hasReplaced) {
             plan.problem(folder.path() + " has no authority that was replaced (expected: one, after "
                     + certificates.renew("--authority ") + ")");
@@ -60,6 +68,9 @@ final class Renewal {
         install();
         plan.done("the certificates of "
                 + (cluster.hosts().size() + layout.services().hosts().size()) + " hosts are renewed");
+        deployed.omissions().ifPresent(text -> {
+            throw plan.fail(PlanBuilder.INCOMPLETE, text);
+        });
     }
 
     /** The nodes keep their certificates until the old authority is dropped, because clients need the new ca.pem for new ones. */
@@ -83,6 +94,7 @@ final class Renewal {
             certificates.issue(clients);
         }
         trust();
+        deployed.omissions().ifPresent(plan::say);
         plan.done("the nodes trust a new authority besides the old one. Copy ca.pem and the new certificates from "
                 + folder.path() + " to all clients. Then run: " + certificates.renew("--drop-old "));
     }
@@ -109,6 +121,7 @@ final class Renewal {
     private void install() {
         plan.on(cluster.hosts(), StepKind.INSTALL_CERTIFICATES);
         plan.on(layout.services().hosts(), StepKind.INSTALL_CLIENT_CERTIFICATES);
+        deployed.install(plan);
     }
 
     private void trust() {

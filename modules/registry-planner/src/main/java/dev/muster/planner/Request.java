@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  * @param release the name of the distribution, such as {@code muster-0.4.0}
  * @param build the checksum of the distribution
  * @param surveySeconds the time within which the hosts have read their clocks
+ * @param service that of {@code deploy} and {@code rollback}, whose hosts need not have a node
  */
 record Request(
         Command command,
@@ -36,7 +37,8 @@ record Request(
         boolean dryRun,
         String release,
         String build,
-        long surveySeconds) {
+        long surveySeconds,
+        Service service) {
 
     static Request of(Facts facts) {
         Command command =
@@ -56,7 +58,8 @@ record Request(
                 facts.find("dry-run").isPresent(),
                 facts.text("release"),
                 facts.text("build"),
-                facts.find("seconds").map(Long::parseLong).orElse(0L));
+                facts.find("seconds").map(Long::parseLong).orElse(0L),
+                Service.of(facts));
     }
 
     /** Returns this removal or replacement as one of a host for services. */
@@ -76,7 +79,8 @@ record Request(
                 dryRun,
                 release,
                 build,
-                surveySeconds);
+                surveySeconds,
+                service);
     }
 
     /** Returns the hosts that have a node before the command. */

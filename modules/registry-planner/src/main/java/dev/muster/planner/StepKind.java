@@ -3,7 +3,7 @@ package dev.muster.planner;
 
 import java.util.Optional;
 
-/** What a step does. {@code deploy/hosts/steps.sh} has a function {@code step_NAME} for each constant. */
+/** What a step does. {@code steps.sh} or {@code release-steps.sh} in {@code deploy/hosts} has a function {@code step_NAME} for each constant. */
 enum StepKind {
     /** Names the node of a host, and its endpoint. */
     SEAT,
@@ -32,6 +32,18 @@ enum StepKind {
     ASK_SERVICES,
     /** Asks about {@link Topic#UNITS}. */
     ASK_UNITS,
+    /** Names the service and its user. */
+    SERVICE,
+    /** Names the manifest of the service, in Base64. */
+    MANIFEST,
+    /** Names the nodes that {@link #ADMIT_SERVICE} calls. */
+    ENDPOINTS,
+    /** Asks about {@link Topic#RELEASES}. Its arguments are the new release and its checksum, if there is one. */
+    ASK_RELEASES,
+    /** Asks about {@link Topic#CHECK}. Its argument is the release. */
+    ASK_CHECK,
+    /** Asks about {@link Topic#RESULT}. */
+    ASK_RESULT,
 
     /** Says what has been done. */
     DONE(""),
@@ -100,7 +112,28 @@ enum StepKind {
     /** Leaves a node alone that has opened its ports since the survey, and reports it as {@link Topic#SPARED}. */
     RESTART_IDLE(
             "change to this release and these settings, and restart the node unless it has opened its ports, on %1$s"),
-    RESTART_NODE("restart the node on %1$s");
+    RESTART_NODE("restart the node on %1$s"),
+
+    /** The lock lasts until the script ends. */
+    LOCK("take the lock %2$s"),
+    /** Its arguments are the service and its keyspaces. */
+    ADMIT_SERVICE("let this service read the registry, and use the keyspaces after its name: %2$s"),
+    PREPARE_SERVICE("create the user %2$s unless it exists, and write its variables, on %1$s"),
+    INSTALL_SERVICE_CERTIFICATE("install the certificate of %2$s on %1$s"),
+    /** Notes in the directory of certificates which hosts have that of the service. */
+    NOTE_SERVICE_HOSTS(""),
+    NOTE_KEYSPACES(""),
+    /** Its arguments are the release and its checksum. */
+    COPY_RELEASE("copy the release to %1$s, and verify it"),
+    CHECK_MANIFEST("validate the manifest on %1$s"),
+    /** Changes one host, and answers {@link Topic#SWITCH}. Its arguments are the new and the former release. */
+    ASK_DEPLOY(""),
+    /** The same for a rollback. */
+    ASK_ROLLBACK(""),
+    /** Takes the change of one host back, and answers {@link Topic#RETURN}. Its argument is the former release. */
+    ASK_RETURN(""),
+    /** Removes the note of the running command, and the releases in its arguments. */
+    FINISH_RELEASE("");
 
     private final Optional<String> description;
 

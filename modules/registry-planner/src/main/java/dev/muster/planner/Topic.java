@@ -3,7 +3,7 @@ package dev.muster.planner;
 
 /** What the script tells the planner about hosts. A host that could not be asked has the fact {@code error}. */
 enum Topic {
-    /** What {@code survey} of {@code on-host-facts.sh} prints. The script always begins with this. */
+    /** What {@code survey} of {@code on-host-facts.sh} prints. The script begins with this, or for a service with {@code survey_keeper}. */
     SURVEY,
     /** The same from the hosts for services. */
     SERVICES,
@@ -16,5 +16,15 @@ enum Topic {
     /** Hosts whose nodes were not restarted with others, because they had joined the cluster meanwhile. */
     SPARED,
     /** The survey of a host that has left the cluster. */
-    LOST
+    LOST,
+    /** What {@code survey_service} of {@code on-host-releases.sh} prints before a change of the release. */
+    RELEASES,
+    /** The same after the change. */
+    RESULT,
+    /** Whether a host can return to the target of a rollback. */
+    CHECK,
+    /** Whether a host has changed to the new release. */
+    SWITCH,
+    /** Whether it has returned to its former one. */
+    RETURN
 }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** A simulated host. Its fields are what the functions of on-host*.sh read and write. */
 final class Machine {
@@ -51,6 +52,9 @@ final class Machine {
     /** What the check of its units prints. */
     List<String> findings = List.of("checked yes");
 
+    /** The services that hosts.sh has deployed, or has begun to. */
+    final Map<String, DeployedService> services = new TreeMap<>();
+
     Host.State state = Host.State.NONE;
     /** Whether the node will open its ports soon. Otherwise one that is starting hangs. */
     boolean booting;
@@ -62,6 +66,10 @@ final class Machine {
 
     void claim(String... facts) {
         claims.addAll(List.of(facts));
+    }
+
+    DeployedService service(String service) {
+        return services.computeIfAbsent(service, first -> new DeployedService());
     }
 
     void cutPower() {
@@ -126,6 +134,7 @@ final class Machine {
         }
         facts.add("unfinished " + mark);
         facts.add("hostname " + name);
+        services.forEach((service, state) -> state.certificate.ifPresent(renewal -> facts.add("service " + service)));
         inventory.forEach(line -> facts.add("inventory " + line));
         Map.of(
                         "layout " + layout,
@@ -144,6 +153,7 @@ final class Machine {
                     }
                 });
         facts.add("state " + HostStep.word(state));
+        facts.add("complete");
         facts.addAll(claims);
         return new Facts(facts);
     }

@@ -61,7 +61,8 @@ final class ScriptFormatTest {
 
     @Test
     void scriptHasAFunctionForEachActionAndNoOther() throws IOException {
-        String script = Files.readString(Path.of("../../deploy/hosts/steps.sh"));
+        String script = Files.readString(Path.of("../../deploy/hosts/steps.sh"))
+                + Files.readString(Path.of("../../deploy/hosts/release-steps.sh"));
 
         assertThat(Pattern.compile("(?m)^step_(\\w+)\\(\\)")
                         .matcher(script)

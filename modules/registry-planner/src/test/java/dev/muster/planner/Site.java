@@ -9,10 +9,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -28,6 +30,9 @@ final class Site {
 
     /** The names of the certificates that have access. */
     final Set<String> admitted = new TreeSet<>();
+
+    /** The locks that other commands hold. */
+    final Set<String> locks = new TreeSet<>();
 
     Keys keys = new Keys();
     /** Whether hosts confirm a majority that exists. */
@@ -115,7 +120,8 @@ final class Site {
     /** Returns the messages of a command that is refused before it has changed anything. */
     String refuses(String command) {
         Result result = ends(PlanBuilder.REFUSED, command);
-        assertThat(result.steps()).isEqualTo(result.steps("ask_services", "say", "fail"));
+        assertThat(result.steps())
+                .isEqualTo(result.steps("ask_services", "service", "lock", "ask_releases", "ask_check", "say", "fail"));
         assertThat(result.text()).endsWith("nothing was started or stopped\n");
         return result.text();
     }
@@ -234,6 +240,7 @@ final class Site {
         private final StringBuilder text = new StringBuilder();
         private List<String> peers = List.of();
         private List<String> settings = List.of();
+        private String lock = "";
 
         Run(Request request) {
             this.request = request;
@@ -266,6 +273,8 @@ final class Site {
             done.add(HostStep.word(step.action()) + " "
                     + (String.join(",", step.hosts()) + " " + String.join(" ", words)).strip());
             if (!Set.of(StepKind.ASK_LOST, StepKind.ASK_SERVICES).contains(step.action())
+                    && !(step.action().name().startsWith("ASK_")
+                            && request.command().changesRelease())
                     && hosts.stream().anyMatch(host -> !host.error.isEmpty())) {
                 throw new AssertionError("a step for a host that does not answer: " + step);
             }
@@ -354,7 +363,35 @@ final class Site {
                 case DISMISS -> words.forEach(name -> changeAccess(hosts, () -> admitted.remove(name)));
                 case RETIRE_KEEPER -> changeAccess(hosts, this::retireKeeper);
                 case REVOKE_TOKENS -> each(hosts, host -> host.exposed = false);
+                case LOCK -> lock(words.get(0));
+                case ASK_RELEASES -> askService(Topic.RELEASES, hosts, service -> service.survey(words));
+                case ASK_RESULT -> askService(Topic.RESULT, hosts, service -> service.survey(words));
+                case ASK_CHECK -> askService(Topic.CHECK, hosts, service -> service.check(words.get(0)));
+                case ADMIT_SERVICE -> change(() -> admitted.addAll(words));
+                case PREPARE_SERVICE -> changeService(hosts, service -> service.hasUser = true);
+                case INSTALL_SERVICE_CERTIFICATE ->
+                    each(hosts, host -> {
+                        assertThat(keys.files).contains(words.get(0) + "-key.pem");
+                        assertThat(host.service(words.get(0)).hasUser).isTrue();
+                        host.service(words.get(0)).certificate = Optional.of(keys.renewals);
+                    });
+                case NOTE_SERVICE_HOSTS ->
+                    each(hosts, host -> keys.files.add(request.service().name() + "@" + host.name + ".deployed"));
+                case NOTE_KEYSPACES -> changeService(hosts, service -> service.keyspaces.addAll(words));
+                case COPY_RELEASE -> changeService(hosts, service -> service.kept.add(words.get(0)));
+                case ASK_DEPLOY, ASK_ROLLBACK -> {
+                    String note = HostStep.word(request.command()) + " " + String.join(" ", words);
+                    changeService(hosts, service -> service.pending = note);
+                    changeUnit(Topic.SWITCH, hosts, service -> service.change(request.command(), words.get(0)));
+                }
+                case ASK_RETURN ->
+                    changeUnit(Topic.RETURN, hosts, service -> service.change(Command.ROLLBACK, words.get(0)));
+                case FINISH_RELEASE -> changeService(hosts, service -> service.finish(words));
                 case CREDENTIAL,
+                        SERVICE,
+                        MANIFEST,
+                        ENDPOINTS,
+                        CHECK_MANIFEST,
                         MANIFEST_KEYS,
                         INSTALL_PROGRAMS,
                         TEST_CLIENT_PORTS,
@@ -378,6 +415,35 @@ final class Site {
 
         private void each(List<Machine> hosts, Consumer<Machine> change) {
             hosts.forEach(host -> change(() -> change.accept(host)));
+        }
+
+        private void lock(String name) {
+            if (locks.contains(name)) {
+                throw new Exit(8);
+            }
+            lock = name;
+        }
+
+        private void askService(Topic topic, List<Machine> hosts, Function<DeployedService, List<String>> question) {
+            assertThat(lock.isEmpty()).as("no lock").isEqualTo(request.dryRun());
+            for (Machine host : hosts) {
+                List<String> facts = host.error.isEmpty()
+                        ? question.apply(host.service(request.service().name()))
+                        : List.of("error " + host.error);
+                answer(topic, host.name, new Facts(facts));
+            }
+        }
+
+        /** The keeper completes a change whose command is interrupted. */
+        private void changeUnit(Topic topic, List<Machine> hosts, Function<DeployedService, List<String>> change) {
+            change(() -> askService(topic, hosts, change));
+            change(() -> {});
+        }
+
+        private void changeService(List<Machine> hosts, Consumer<DeployedService> change) {
+            each(
+                    hosts.stream().filter(host -> host.error.isEmpty()).toList(),
+                    host -> change.accept(host.service(request.service().name())));
         }
 
         /** The first node leads. */

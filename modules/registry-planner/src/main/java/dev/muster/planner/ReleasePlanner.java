@@ -1,0 +1,231 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.planner;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Plans {@code deploy} and {@code rollback}. Both take the lock of the service before they read its state, and check all hosts before
+ * they change the unit of one. They need no host of a node. For one plan.
+ */
+final class ReleasePlanner {
+    /** The exit code of a command that has failed, and has taken its changes back. */
+    static final int FAILED = 1;
+
+    /** What a deployment leaves free for the services and the keeper. */
+    private static final long RESERVE_KIBIBYTES = 64 * 1024;
+
+    private final Input input;
+    private final Request request;
+    private final Service service;
+    private final PlanBuilder plan;
+
+    ReleasePlanner(Input input, PlanBuilder plan) {
+        this.input = input;
+        this.request = input.request();
+        this.service = request.service();
+        this.plan = plan;
+    }
+
+    void run() {
+        service.validate(plan);
+        List<Host> keepers = keepers();
+        plan.stopAtProblems();
+
+        plan.add(StepKind.SERVICE, List.of(service.name(), service.user()));
+        plan.on(keepers.subList(0, 1), StepKind.LOCK, "deploy-" + service.name());
+        Map<String, Facts> answers = request.command() == Command.DEPLOY
+                ? ask(Topic.RELEASES, StepKind.ASK_RELEASES, service.release(), service.checksum())
+                : ask(Topic.RELEASES, StepKind.ASK_RELEASES);
+        List<ServiceState> hosts = states(keepers, answers);
+        keepers.stream()
+                .filter(host -> hosts.stream().noneMatch(state -> state.host().equals(host)))
+                .forEach(host -> plan.problem(host + ": its releases are unknown: " + reason(host, answers)));
+        hosts.forEach(this::refuseForeignParts);
+        plan.stopAtProblems();
+
+        if (request.command() == Command.DEPLOY) {
+            deploy(hosts);
+        } else {
+            rollBack(hosts);
+        }
+    }
+
+    /** A host that is left out would keep another release, so all have to answer. */
+    private List<Host> keepers() {
+        List<Host> hosts = new ArrayList<>();
+        for (String destination : request.hosts()) {
+            Facts facts = input.about(Topic.SURVEY).getOrDefault(destination, Facts.NONE);
+            Host host = new Host(destination, facts);
+            if (!ServiceState.isComplete(facts)) {
+                plan.problem(host + " does not answer: " + Survey.reason(destination, facts));
+            } else if (!host.isSeparate()) {
+                plan.problem(host + " has no keeper with separate users (expected: a host of \"hosts.sh setup\" or"
+                        + " \"hosts.sh add --services\")");
+            } else if (!host.hasKeeper()) {
+                plan.problem(host + ": its keeper does not run; \"hosts.sh up\" starts it");
+            } else if (!hosts.isEmpty() && !sharesAuthority(hosts.get(0), host)) {
+                plan.problem(host + " trusts another CA than " + hosts.get(0) + " (expected: hosts of one cluster)");
+            } else {
+                hosts.add(host);
+            }
+        }
+        return hosts;
+    }
+
+    private static boolean sharesAuthority(Host one, Host other) {
+        return one.authorities().equals(other.authorities())
+                || !Collections.disjoint(one.authorities(), other.authorities());
+    }
+
+    private void refuseForeignParts(ServiceState host) {
+        if (host.facts().text("account").equals("foreign")) {
+            plan.problem(host.host() + " has a user or group " + service.user() + " that hosts.sh has not created for "
+                    + service.name() + " (expected: none); give the manifest another name");
+        }
+        if (host.facts().text("manifest").equals("foreign")
+                || !host.inForce().stream().allMatch(Service.RELEASE.asMatchPredicate())) {
+            plan.problem(host.host() + " has a unit " + service.name()
+                    + " that hosts.sh has not deployed (expected: none); give the manifest another name, or delete"
+                    + " /etc/muster/keeper/" + service.name() + ".yaml there and run \"muster keeper apply --prune\"");
+        }
+    }
+
+    private void deploy(List<ServiceState> hosts) {
+        String release = service.release();
+        List<ServiceState> needy =
+                hosts.stream().filter(host -> !host.facts().has("intact")).toList();
+        List<ServiceState> due = hosts.stream()
+                .filter(host -> needy.contains(host) || !host.serves(release))
+                .toList();
+        ServiceCredentials credentials = new ServiceCredentials(service, input.folder(), hosts);
+        credentials.validate(plan);
+        needy.forEach(this::requireSpace);
+        plan.stopAtProblems();
+
+        credentials.admit(plan);
+        plan.on(hostsOf(hosts), StepKind.PREPARE_SERVICE, service.user());
+        credentials.install(plan);
+        plan.add(StepKind.MANIFEST, List.of(service.installedManifest()));
+        if (!needy.isEmpty()) {
+            plan.done("copying release " + release + " to " + PlanBuilder.names(hostsOf(needy)));
+        }
+        plan.on(hostsOf(needy), StepKind.COPY_RELEASE, release, service.checksum());
+        plan.on(hostsOf(due), StepKind.CHECK_MANIFEST);
+        change(hosts, due, release);
+    }
+
+    private void requireSpace(ServiceState host) {
+        String free = host.facts().text("free");
+        long needed = service.kibibytes() + RESERVE_KIBIBYTES;
+        if (!free.matches("\\d{1,18}") || Long.parseLong(free) < needed) {
+            plan.problem(host.host() + ": " + free + " KiB are free for /opt/muster-releases (expected: at least "
+                    + needed + " KiB); make room there");
+        }
+    }
+
+    private void rollBack(List<ServiceState> hosts) {
+        String target = service.target()
+                .or(() -> RollbackTarget.choose(hosts))
+                .orElseThrow(() -> plan.refuse(service.name() + " has no earlier release that has served on all these"
+                        + " hosts, and has neither failed nor been withdrawn on one: " + describe(hosts)
+                        + ". See \"muster keeper history " + service.name() + "\" on each"));
+        List<ServiceState> due =
+                hosts.stream().filter(host -> !host.serves(target)).toList();
+        if (!due.isEmpty()) {
+            List<String> destinations =
+                    due.stream().map(host -> host.host().destination()).toList();
+            Map<String, Facts> checks =
+                    plan.ask(Topic.CHECK, new HostStep(StepKind.ASK_CHECK, destinations, List.of(target)));
+            hostsOf(due).stream()
+                    .filter(host -> !ServiceState.isComplete(checks.getOrDefault(host.destination(), Facts.NONE)))
+                    .forEach(host -> plan.problem(host + ": " + reason(host, checks)));
+            plan.stopAtProblems();
+        }
+        change(hosts, due, target);
+    }
+
+    /** The outcome is what the hosts say afterwards. Their notes stay until they all have the intended release. */
+    private void change(List<ServiceState> before, List<ServiceState> due, String target) {
+        Optional<ServiceState> failed = new Switchover(request, before, target, plan).run(due);
+        if (request.dryRun()) {
+            plan.add(
+                    StepKind.PRINT,
+                    List.of(
+                            due.isEmpty()
+                                    ? "all hosts have release " + target + " already"
+                                    : "keep " + Retention.KEPT + " releases on each host, and delete the others"));
+            return;
+        }
+        Map<String, Facts> answers = ask(Topic.RESULT, StepKind.ASK_RESULT);
+        List<ServiceState> after = states(hostsOf(before), answers);
+        List<String> astray = new ArrayList<>();
+        for (ServiceState host : before) {
+            Optional<ServiceState> now = after.stream()
+                    .filter(state -> state.host().equals(host.host()))
+                    .findFirst();
+            if (now.isEmpty()) {
+                astray.add(host.host() + " does not answer: " + reason(host.host(), answers));
+            } else if (failed.isPresent()
+                    ? !hasReturned(host, now.get(), target)
+                    : !now.get().has(target)) {
+                astray.add(now.get().describe());
+            }
+        }
+        String outcome = "release " + target + " of " + service.name()
+                + failed.map(host -> " has failed on " + host.host()).orElse(" is not confirmed");
+        if (!astray.isEmpty()) {
+            throw plan.fail(
+                    PlanBuilder.INCOMPLETE,
+                    outcome + ", and " + String.join("; ", astray)
+                            + ". When the cause is removed, run this command again");
+        }
+        after.forEach(host -> plan.on(
+                List.of(host.host()),
+                StepKind.FINISH_RELEASE,
+                Retention.surplus(host, after).toArray(String[]::new)));
+        if (failed.isPresent()) {
+            throw plan.fail(FAILED, outcome + "; " + describe(after));
+        }
+        after.stream()
+                .filter(ServiceState::isStopped)
+                .forEach(host -> plan.say(service.name() + " stays stopped on " + host.host() + " until \"muster keeper"
+                        + " start " + service.name() + "\""));
+        plan.done(service.name() + " has release " + target + " on " + PlanBuilder.names(hostsOf(after))
+                + (due.isEmpty() ? " already" : ""));
+    }
+
+    /** A host that the command has not reached has what it had. */
+    private boolean hasReturned(ServiceState before, ServiceState after, String target) {
+        Facts answer = input.about(Topic.RETURN).get(before.host().destination());
+        return answer == null || (ServiceState.isComplete(answer) && after.has(before.former(target)));
+    }
+
+    private Map<String, Facts> ask(Topic topic, StepKind question, String... arguments) {
+        return plan.ask(topic, new HostStep(question, request.hosts(), List.of(arguments)));
+    }
+
+    /** Leaves out the hosts without a complete answer. */
+    private static List<ServiceState> states(List<Host> hosts, Map<String, Facts> answers) {
+        return hosts.stream()
+                .map(host -> new ServiceState(host, answers.getOrDefault(host.destination(), Facts.NONE)))
+                .filter(state -> ServiceState.isComplete(state.facts()))
+                .toList();
+    }
+
+    private static String reason(Host host, Map<String, Facts> answers) {
+        return Survey.reason(host.destination(), answers.getOrDefault(host.destination(), Facts.NONE));
+    }
+
+    private static List<Host> hostsOf(List<ServiceState> states) {
+        return states.stream().map(ServiceState::host).toList();
+    }
+
+    private static String describe(List<ServiceState> hosts) {
+        return hosts.stream().map(ServiceState::describe).collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.planner;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Gives a service its principal, and its hosts its certificate. Once they have both, a deployment needs no directory of
+ * certificates. For one plan.
+ */
+final class ServiceCredentials {
+    private final Service service;
+    private final Folder folder;
+    private final List<ServiceState> hosts;
+    private final List<Host> needy;
+    private final boolean admits;
+
+    ServiceCredentials(Service service, Folder folder, List<ServiceState> hosts) {
+        this.service = service;
+        this.folder = folder;
+        this.hosts = hosts.stream()
+                .filter(host -> !host.host().authorities().isEmpty())
+                .toList();
+        this.needy = this.hosts.stream()
+                .filter(host -> !host.facts().has("certificate") || wouldMissRenewals(host.host()))
+                .map(ServiceState::host)
+                .toList();
+        this.admits = !needy.isEmpty()
+                || this.hosts.stream()
+                        .anyMatch(host -> !host.facts().words("keyspaces").containsAll(service.keyspaces()));
+    }
+
+    /** True after the directory was lost and created anew. */
+    private boolean wouldMissRenewals(Host host) {
+        return folder.canIssue() && folder.isKnownTo(host) && !folder.hasDeployed(service.name(), host);
+    }
+
+    void validate(PlanBuilder plan) {
+        if (!admits) {
+            return;
+        }
+        String name = service.name();
+        String expected = " (expected: the directory that hosts.sh has created for this cluster, because " + name
+                + (needy.isEmpty()
+                        ? " needs the right to a keyspace"
+                        : " needs a certificate on " + PlanBuilder.names(needy))
+                + "); name it with --tls";
+        if (!hosts.stream().allMatch(host -> folder.isKnownTo(host.host()))) {
+            plan.problem(folder.path() + " does not have the CA of these hosts" + expected);
+        } else if (!needy.isEmpty() && !folder.canIssue()) {
+            plan.problem(folder.path() + " has no ca-key.pem" + expected);
+        } else if (folder.credential().isEmpty()) {
+            plan.problem(folder.path() + " has no certificate of an operator" + expected);
+        }
+        if (folder.nodes().containsKey(name)) {
+            plan.problem(name + " is the name of a node in " + folder.path()
+                    + " (expected: another name for the service); rename its manifest");
+        }
+    }
+
+    /** Comes before any change of a host, because the registry refuses a foreign principal. */
+    void admit(PlanBuilder plan) {
+        if (admits) {
+            plan.add(StepKind.CREDENTIAL, List.of(folder.credential().orElseThrow()));
+            plan.add(StepKind.ENDPOINTS, List.of(hosts.get(0).host().facts().text("endpoints")));
+            plan.add(
+                    StepKind.ADMIT_SERVICE,
+                    Stream.concat(Stream.of(service.name()), service.keyspaces().stream())
+                            .toList());
+        }
+        if (!needy.isEmpty() && !folder.hasCertificate(service.name())) {
+            plan.add(StepKind.ISSUE, List.of(service.name()));
+        }
+    }
+
+    /** The hosts have the user of the service by now. */
+    void install(PlanBuilder plan) {
+        plan.on(needy, StepKind.INSTALL_SERVICE_CERTIFICATE, service.name());
+        plan.on(needy, StepKind.NOTE_SERVICE_HOSTS);
+        if (admits && !service.keyspaces().isEmpty()) {
+            plan.on(
+                    hosts.stream().map(ServiceState::host).toList(),
+                    StepKind.NOTE_KEYSPACES,
+                    service.keyspaces().toArray(String[]::new));
+        }
+    }
+}

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.planner;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * A service on one host, as {@code survey_service} of {@code on-host-releases.sh} has printed it. Immutable.
+ *
+ * @param host with the facts of {@code survey_keeper}
+ */
+record ServiceState(Host host, Facts facts) {
+    /** Stands for the release of a host that has no unit of the service. */
+    static final String NONE = "none";
+
+    private static final Set<String> IN_FORCE = Set.of("current", "unready", "stopped", "partial");
+    private static final String EARLIER = "earlier";
+
+    /**
+     * The note of a command that has begun to change this host, and has not ended.
+     *
+     * @param former what the host had before that command
+     */
+    record Pending(Command command, String target, String former) {}
+
+    /** Whether a host has printed all of its facts. */
+    static boolean isComplete(Facts facts) {
+        return !facts.has("error") && facts.has("complete");
+    }
+
+    /** Returns the releases in the history of the keeper, the newest first. */
+    List<String> history() {
+        return releases(state -> true);
+    }
+
+    /** Returns the releases that units have. There are several if a deployment has not reached all copies. */
+    List<String> inForce() {
+        return releases(IN_FORCE::contains);
+    }
+
+    /** Returns the releases that a rollback on this host may choose, the newest first. */
+    List<String> earlier() {
+        return releases(EARLIER::equals);
+    }
+
+    /** Whether a release is in force, or has served and was neither withdrawn nor has failed since. */
+    boolean accepts(String release) {
+        return has(release) || earlier().contains(release);
+    }
+
+    boolean has(String release) {
+        return inForce().equals(release.equals(NONE) ? List.of() : List.of(release));
+    }
+
+    /** Whether nothing is left to do for a release: all copies are ready with it, and the manifest has it, too. */
+    boolean serves(String release) {
+        return releases("current"::equals).contains(release)
+                && facts.text("manifest").equals(release);
+    }
+
+    boolean isStopped() {
+        return !releases("stopped"::equals).isEmpty();
+    }
+
+    /** Returns the releases whose files the host has. */
+    List<String> kept() {
+        return facts.words("kept").stream()
+                .filter(Service.RELEASE.asMatchPredicate())
+                .toList();
+    }
+
+    /** Ignores a note that a command on the host itself has overtaken. */
+    Optional<Pending> pending() {
+        List<String> words = facts.words("pending");
+        if (words.size() != 3 || !words.get(0).matches("deploy|rollback")) {
+            return Optional.empty();
+        }
+        return Optional.of(new Pending(
+                        words.get(0).equals("deploy") ? Command.DEPLOY : Command.ROLLBACK, words.get(1), words.get(2)))
+                .filter(note -> words.subList(1, 3).containsAll(inForce()));
+    }
+
+    /** Returns the release to which the host returns if a change to {@code target} fails. */
+    String former(String target) {
+        return pending()
+                .filter(note -> note.target().equals(target))
+                .map(Pending::former)
+                .or(() -> inForce().stream()
+                        .filter(release -> !release.equals(target))
+                        .reduce((newer, older) -> older))
+                .orElse(has(target) ? target : NONE);
+    }
+
+    /** Describes what the host has now. */
+    String describe() {
+        return host + " has " + (has(NONE) ? "no release" : String.join(" and ", inForce()));
+    }
+
+    private List<String> releases(Predicate<String> state) {
+        return facts.all("release").stream()
+                .map(line -> List.of(line.split(" ", -1)))
+                .filter(words -> words.size() == 2 && state.test(words.get(1)))
+                .map(words -> words.get(0))
+                .toList();
+    }
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.planner;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Brings one release into force, host by host. At the first failure, all hosts that the command has changed return to their former
+ * release, also those that an interrupted run of it has changed. For one plan.
+ */
+final class Switchover {
+    private final Request request;
+    private final List<ServiceState> hosts;
+    private final String target;
+    private final PlanBuilder plan;
+
+    Switchover(Request request, List<ServiceState> hosts, String target, PlanBuilder plan) {
+        this.request = request;
+        this.hosts = hosts;
+        this.target = target;
+        this.plan = plan;
+    }
+
+    /** Changes these hosts, and returns the one that has failed. */
+    Optional<ServiceState> run(List<ServiceState> due) {
+        for (ServiceState host : due) {
+            String former = host.former(target);
+            if (request.dryRun()) {
+                plan.add(
+                        StepKind.PRINT, List.of("change " + host.host() + " from release " + former + " to " + target));
+                continue;
+            }
+            plan.say(host.host() + " gets release " + target + " (" + (due.indexOf(host) + 1) + " of " + due.size()
+                    + ")");
+            StepKind change = request.command() == Command.DEPLOY ? StepKind.ASK_DEPLOY : StepKind.ASK_ROLLBACK;
+            if (!ServiceState.isComplete(plan.askOne(Topic.SWITCH, host.host(), change, target, former))) {
+                takeBack(host, due.subList(0, due.indexOf(host) + 1));
+                return Optional.of(host);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The failed host comes first: some of its copies may have changed, and its manifest has. A failure stops no other return. */
+    private void takeBack(ServiceState failed, List<ServiceState> touched) {
+        List<ServiceState> changed = new ArrayList<>(hosts);
+        changed.removeIf(host -> !touched.contains(host) && !wasChangedBefore(host));
+        Collections.reverse(changed);
+        changed.remove(failed);
+        changed.add(0, failed);
+        for (ServiceState host : changed) {
+            String former = host.former(target);
+            if (!former.equals(target)) {
+                plan.say(host.host()
+                        + (former.equals(ServiceState.NONE)
+                                ? " had no release, so its unit is removed"
+                                : " returns to release " + former));
+                var unused = plan.askOne(Topic.RETURN, host.host(), StepKind.ASK_RETURN, former);
+            }
+        }
+    }
+
+    private boolean wasChangedBefore(ServiceState host) {
+        return host.pending().filter(note -> note.target().equals(target)).isPresent();
+    }
+}

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.planner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** A service on a simulated host: the files of {@code on-host-releases.sh}, and the history of the keeper. */
+final class DeployedService {
+    private static final List<String> COMPLETE = List.of("complete");
+
+    /** Further facts, which win over the true ones. */
+    final List<String> claims = new ArrayList<>();
+    /** The releases that do not start on this host. */
+    final Set<String> failing = new HashSet<>();
+
+    final Set<String> kept = new TreeSet<>();
+    final Set<String> keyspaces = new TreeSet<>();
+
+    boolean hasUser;
+    /** The number of renewals that its certificate has had. */
+    Optional<Integer> certificate = Optional.empty();
+
+    String pending = "";
+    String running = ServiceState.NONE;
+    /** The release in the file of the manifest. */
+    String manifest = "";
+
+    /** The newest first. */
+    private final List<String> history = new ArrayList<>();
+
+    private final Map<String, String> states = new HashMap<>();
+    private final Set<String> served = new HashSet<>();
+
+    List<String> survey(List<String> release) {
+        List<String> facts = new ArrayList<>(List.of("free 1000000", "manifest " + manifest, "pending " + pending));
+        history.forEach(id -> facts.add("release " + id + " " + (id.equals(running) ? "current" : states.get(id))));
+        kept.forEach(id -> facts.add("kept " + id));
+        keyspaces.forEach(keyspace -> facts.add("keyspaces " + keyspace));
+        certificate.ifPresent(renewal -> facts.add("certificate"));
+        release.stream().limit(1).filter(kept::contains).forEach(id -> facts.add("intact"));
+        facts.addAll(claims);
+        facts.addAll(COMPLETE);
+        return facts;
+    }
+
+    List<String> check(String release) {
+        return kept.contains(release) && served.contains(release) ? COMPLETE : List.of("error " + release + " is gone");
+    }
+
+    List<String> change(Command command, String release) {
+        if (release.equals(ServiceState.NONE)) {
+            states.replace(running, "withdrawn");
+            running = release;
+            manifest = "";
+            return COMPLETE;
+        }
+        assertThat(hasUser).as("the service has its user").isTrue();
+        assertThat(
+                        command == Command.DEPLOY
+                                ? kept.contains(release)
+                                : check(release).equals(COMPLETE))
+                .as("the host has the files of %s", release)
+                .isTrue();
+        manifest = release;
+        if (command == Command.ROLLBACK && "earlier".equals(states.get(release))) {
+            history.subList(0, history.indexOf(release)).forEach(id -> states.replace(id, "earlier", "withdrawn"));
+        }
+        if (release.equals(running)) {
+            states.put(release, "earlier");
+            return COMPLETE;
+        }
+        history.remove(release);
+        history.add(0, release);
+        if (failing.contains(release)) {
+            states.put(release, "failed");
+            return List.of("error");
+        }
+        states.put(release, "earlier");
+        served.add(release);
+        running = release;
+        return COMPLETE;
+    }
+
+    void finish(List<String> surplus) {
+        assertThat(surplus).doesNotContain(running, manifest);
+        pending = "";
+        surplus.forEach(kept::remove);
+    }
+}
