@@ -3,6 +3,7 @@ package dev.muster.tls.authority;
 
 import dev.muster.tls.CertificateNames;
 import dev.muster.tls.PemFile;
+import dev.muster.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -66,6 +68,33 @@ public final class TlsFolder {
     public void add(List<Subject> subjects, Instant now, Duration validity) throws IOException {
         requireAbsent(subjects);
         issue(subjects, now, validity);
+    }
+
+    /**
+     * Returns the certificate with this name; empty if {@link #add} can issue it.
+     *
+     * @throws FileAlreadyExistsException if only one of its two files exists
+     * @throws IOException if no authority of the folder has signed it, or if it is missing and the authority cannot sign
+     */
+    public Optional<IssuedCertificate> find(String name) throws IOException {
+        Path file = file(name, SUFFIX);
+        if (!Files.exists(file) || !Files.exists(file(name, KEY_SUFFIX))) {
+            requireAbsent(name);
+            var unused = authority();
+            return Optional.empty();
+        }
+        X509Certificate certificate = PemFile.readCertificates(file).get(0);
+        if (PemFile.readCertificates(file(AUTHORITY, SUFFIX)).stream()
+                .noneMatch(authority -> isSignedBy(authority, certificate))) {
+            throw new IOException(file + ": signed by another authority (expected: one in " + file(AUTHORITY, SUFFIX)
+                    + "); move the file and its key aside");
+        }
+        return Optional.of(IssuedCertificate.of(file, certificate));
+    }
+
+    /** Returns the files that the owner of a certificate needs. */
+    public TlsFiles filesOf(String name) {
+        return TlsFiles.of(file(AUTHORITY, SUFFIX), file(name, SUFFIX), file(name, KEY_SUFFIX));
     }
 
     /** Replaces all certificates that this authority has issued, and their keys. */

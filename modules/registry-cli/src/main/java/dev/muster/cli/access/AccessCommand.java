@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -50,6 +51,42 @@ public final class AccessCommand {
         return context.run(client -> {
             AccessList list = client.access().list();
             context.output().list(AccessView.ROLES, list.roles(), () -> AccessView.document(list));
+        });
+    }
+
+    @Command(
+            name = "admit",
+            header = "Gives a service a role, a principal and a certificate.",
+            description = {
+                "The principal NAME gets the role service.NAME, which may read all services of the namespace. Writes "
+                        + "NAME.pem and NAME-key.pem to the folder of the certificate authority, unless they exist.",
+                "A further call adds rights, and takes none away. Refuses the names of nodes, keepers, backups and "
+                        + "operators.",
+                "Example: muster access admit orders --keyspace invoice --lock 'orders-*'"
+            })
+    int admit(@Mixin AdmitOptions options) {
+        ServiceAccess service = options.service(context.settings().namespaceOrDefault());
+        Optional<ServiceCertificate> certificate = options.certificate();
+        Output output = context.output();
+        return context.run(client -> {
+            ServiceAccess.Result result = service.admit(client, output::printMessage);
+            boolean issued = certificate.isPresent() && certificate.get().issue(Instant.now(), output::printMessage);
+            boolean changed = result.changed() || issued;
+            List<String> rules =
+                    result.role().rules().stream().map(AccessRule::toString).toList();
+            JsonFields json = new JsonFields()
+                    .text("principal", service.name())
+                    .text("role", result.role().name())
+                    .texts("rules", rules)
+                    .flag("changed", changed);
+            certificate.ifPresent(files -> files.addTo(json));
+            output.result(
+                    service.name() + (changed ? " is admitted: " : " is already admitted: ") + String.join(" ", rules),
+                    List.of(service.name()),
+                    json::toObject);
+            if (output.isTable()) {
+                certificate.ifPresent(files -> output.printMessage(files.advice()));
+            }
         });
     }
 

@@ -22,8 +22,8 @@ import picocli.CommandLine.Parameters;
 /** {@code muster tls}: creates and renews the certificates of a cluster. Needs no running node. */
 @Command(name = "tls", header = "Creates and renews the certificates of the cluster.")
 public final class TlsCommand {
-    private static final String FOLDER = "The folder of the certificate authority. Default: tls";
-    private static final String DAYS = "How long the certificates are valid, 1 to 3650 days. Default: 365";
+    static final String FOLDER = "The folder of the certificate authority. Default: tls";
+    static final String DAYS = "How long the certificates are valid, 1 to 3650 days. Default: 365";
     private static final int MAX_DAYS = 3_650;
 
     private final Context context;
@@ -114,10 +114,15 @@ public final class TlsCommand {
     }
 
     private int change(Path folder, int days, Change change) {
+        Duration validity = validity(days);
+        return run(folder, tls -> change.run(tls, Instant.now(), validity));
+    }
+
+    static Duration validity(int days) {
         if (days < 1 || days > MAX_DAYS) {
             throw CliException.invalid("--days: " + days, "1 to " + MAX_DAYS);
         }
-        return run(folder, tls -> change.run(tls, Instant.now(), Duration.ofDays(days)));
+        return Duration.ofDays(days);
     }
 
     /** Does the work and lists the certificates that are in the folder afterwards. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.setup;
 
+import dev.muster.cli.access.Admissions;
 import dev.muster.client.Credential;
 import dev.muster.client.EventQuery;
 import dev.muster.client.EventType;

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.muster.cli.Shell;
 import dev.muster.cli.Shell.Run;
 import dev.muster.cli.TestRegistry;
+import dev.muster.cli.access.Admissions;
 import dev.muster.client.AccessAdmin;
 import dev.muster.client.Change;
 import dev.muster.client.Credential;

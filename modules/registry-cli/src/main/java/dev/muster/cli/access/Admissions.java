@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.setup;
+package dev.muster.cli.access;
 
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.ExitCode;
@@ -12,14 +12,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Creates and deletes the principals of hosts. Each method can be repeated after an interruption. Not thread-safe. */
-final class Admissions {
+/** Creates and deletes the principals of hosts and services. Each method can be repeated after an interruption. Not thread-safe. */
+public final class Admissions {
     private final AccessAdmin access;
     private final Consumer<String> messages;
 
     /** A principal with a role. Its certificate has the same name. */
-    record Wanted(String name, String role) {
-        static Wanted parse(String word) {
+    public record Wanted(String name, String role) {
+        public static Wanted parse(String word) {
             String[] sides = word.split("=", -1);
             if (sides.length != 2 || sides[0].isEmpty() || sides[1].isEmpty()) {
                 throw CliException.invalid("'" + word + "'", "NAME=ROLE, for instance keeper.alpha=keeper");
@@ -28,13 +28,13 @@ final class Admissions {
         }
     }
 
-    Admissions(AccessAdmin access, Consumer<String> messages) {
+    public Admissions(AccessAdmin access, Consumer<String> messages) {
         this.access = access;
         this.messages = messages;
     }
 
     /** Returns the principal that a certificate with this common name identifies. */
-    static Optional<Principal> ownerOf(String certificate, AccessList list) {
+    public static Optional<Principal> ownerOf(String certificate, AccessList list) {
         return list.principals().stream()
                 .filter(principal -> principal.credentials().stream()
                         .anyMatch(credential -> credential.certificate().equals(Optional.of(certificate))))
@@ -42,7 +42,7 @@ final class Admissions {
     }
 
     /** Adds what is missing. Changes nothing if one of the certificates identifies another principal. */
-    void admit(List<Wanted> wanted) {
+    public void admit(List<Wanted> wanted) {
         try {
             AccessList list = access.list();
             wanted.forEach(each -> requireFreeCertificate(each.name(), list));
@@ -63,7 +63,7 @@ final class Admissions {
         }
     }
 
-    void dismiss(List<String> names) {
+    public void dismiss(List<String> names) {
         names.forEach(Admissions::requireNotAnonymous);
         access.list().principals().stream()
                 .map(Principal::name)
@@ -87,7 +87,7 @@ final class Admissions {
         }
     }
 
-    private static void requireFreeCertificate(String name, AccessList list) {
+    static void requireFreeCertificate(String name, AccessList list) {
         Optional<String> other = ownerOf(name, list).map(Principal::name).filter(owner -> !owner.equals(name));
         if (other.isPresent()) {
             throw new CliException(

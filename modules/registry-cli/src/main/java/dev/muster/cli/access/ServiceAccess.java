@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.access;
+
+import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.ExitCode;
+import dev.muster.client.AccessAdmin;
+import dev.muster.client.AccessList;
+import dev.muster.client.AccessRole;
+import dev.muster.client.AccessRule;
+import dev.muster.client.MusterClient;
+import dev.muster.client.Permission;
+import dev.muster.client.Principal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * What a service may do in the registry. Its role has a prefix, so that it is neither a built-in role nor a shared one, and marks the
+ * principal as that of a service. Immutable.
+ *
+ * @param name of the service, its principal and its certificate
+ * @param adopts whether a principal that lacks the role may get it
+ */
+record ServiceAccess(String name, List<AccessRule> rules, boolean adopts) {
+    private static final String ROLE_PREFIX = "service.";
+    private static final int MAX_NAME = 63 - ROLE_PREFIX.length();
+    /** Also the names that {@code hosts.sh} may need for a later host. */
+    private static final Pattern OF_MUSTER = Pattern.compile("operator|anonymous|(keeper|backup)(\\..*)?");
+
+    private static final Pattern NAME_OR_PREFIX = Pattern.compile("[A-Za-z0-9._-]+\\*?|\\*");
+
+    /** The role with all its rules, and whether the registry was changed. */
+    record Result(AccessRole role, boolean changed) {}
+
+    static ServiceAccess of(
+            String name,
+            String namespace,
+            List<String> keyspaces,
+            List<String> locks,
+            boolean registers,
+            boolean adopts) {
+        if (name.length() > MAX_NAME || name.contains("=")) {
+            throw CliException.invalid("'" + name + "'", "the name of a service, up to " + MAX_NAME + " characters");
+        }
+        var unused = CertificateOwners.parse(List.of(name));
+        List<AccessRule> rules = new ArrayList<>(List.of(new AccessRule(Set.of(Permission.READ), namespace, "*")));
+        if (registers) {
+            rules.add(new AccessRule(Set.of(Permission.REGISTER), namespace, name));
+        }
+        keyspaces.forEach(keyspace -> rules.add(AccessRule.parse("numbers:*/" + pattern("--keyspace", keyspace))));
+        locks.forEach(lock -> rules.add(AccessRule.parse("read,register:locks/" + pattern("--lock", lock))));
+        return new ServiceAccess(name, rules, adopts);
+    }
+
+    private static String pattern(String option, String text) {
+        if (!NAME_OR_PREFIX.matcher(text).matches()) {
+            throw CliException.invalid(option + ": '" + text + "'", "one name, which may end with '*'");
+        }
+        return text.toLowerCase(Locale.ROOT);
+    }
+
+    /** Adds what is missing, in an order that a further call completes. Changes nothing if the name is refused. */
+    Result admit(MusterClient client, Consumer<String> messages) {
+        AccessAdmin access = client.access();
+        AccessList list = access.list();
+        if (OF_MUSTER.matcher(name).matches()
+                || client.cluster().members().stream()
+                        .anyMatch(member -> member.node().equals(name))) {
+            throw refusal("the name belongs to a node, a keeper, the backups or the operator");
+        }
+        Optional<Principal> principal = list.principals().stream()
+                .filter(each -> each.name().equals(name))
+                .findFirst();
+        List<String> roles = principal.map(Principal::roles).orElse(List.of());
+        requireNoPrivileges(list, roles);
+        requireOwnRole(list);
+        Admissions.requireFreeCertificate(name, list);
+        if (!adopts && principal.isPresent() && !roles.contains(role())) {
+            throw new CliException(
+                    ExitCode.REFUSED,
+                    "principal " + name + " exists without the role " + role() + ", and nothing was changed (expected:"
+                            + " a new name); if the principal is that of this service, run: muster access admit "
+                            + name);
+        }
+        List<AccessRule> present = rulesOf(list, role());
+        AccessRole role = new AccessRole(
+                role(),
+                Stream.concat(present.stream(), rules.stream()).distinct().toList());
+        boolean lacksRules = !present.containsAll(rules);
+        if (lacksRules) {
+            access.setRole(role);
+        }
+        new Admissions(access, messages).admit(List.of(new Admissions.Wanted(name, role())));
+        return new Result(
+                role,
+                lacksRules
+                        || !roles.contains(role())
+                        || Admissions.ownerOf(name, list).isEmpty());
+    }
+
+    private String role() {
+        return ROLE_PREFIX + name;
+    }
+
+    /** The certificate would give the service all rights of the principal. */
+    private void requireNoPrivileges(AccessList list, List<String> roles) {
+        Stream.concat(roles.stream(), Stream.of(role()))
+                .filter(role -> Set.of("operator", "keeper", "backup").contains(role)
+                        || rulesOf(list, role).stream()
+                                .flatMap(rule -> rule.permissions().stream())
+                                .anyMatch(Set.of(Permission.OPERATE, Permission.BACKUP)::contains))
+                .findFirst()
+                .ifPresent(role -> {
+                    throw refusal(
+                            "the role " + role + " would give it the rights of an operator, a keeper or a backup");
+                });
+    }
+
+    private void requireOwnRole(AccessList list) {
+        list.principals().stream()
+                .filter(other -> !other.name().equals(name) && other.roles().contains(role()))
+                .findFirst()
+                .ifPresent(other -> {
+                    throw refusal("principal " + other.name() + " has the role " + role()
+                            + ", and would get the same rights");
+                });
+    }
+
+    private static List<AccessRule> rulesOf(AccessList list, String role) {
+        return list.roles().stream()
+                .filter(each -> each.name().equals(role))
+                .flatMap(each -> each.rules().stream())
+                .toList();
+    }
+
+    private CliException refusal(String reason) {
+        return new CliException(
+                ExitCode.REFUSED,
+                name + " is not admitted, and nothing was changed: " + reason
+                        + " (expected: a name that only this service uses; see 'muster access ls')");
+    }
+}
