@@ -578,6 +578,7 @@
         <module>integrations/tests/spring-jpa/3</module>
         <module>integrations/tests/spring-jpa/web</module>
         <module>integrations/tests/spring-gateway</module>
+        <module>integrations/tests/spring-jar</module>
         <module>benchmarks/eureka</module>
         <module>examples</module>
       </modules>

@@ -285,6 +285,19 @@
         </dependency>
         <dependency>
           <groupId>dev.muster</groupId>
+          <artifactId>spring-jar</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>dev.muster</groupId>
           <artifactId>bridge-spring-2-clients</artifactId>
           <version>${project.version}</version>
           <type>pom</type>

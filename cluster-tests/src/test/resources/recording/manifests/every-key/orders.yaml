@@ -13,7 +13,7 @@ register:
   metadata: {team: checkout}
   endpoints:
     http: {protocol: https, host: 127.0.0.1, port: auto}
-    admin: {host: 127.0.0.1, port: 8443}
+    admin: {host: "${address}", port: 8443}
 ready: {http: "http://127.0.0.1:${port.http}/ready", every: 200ms, timeout: 2s, failures: 1 of 2}
 alive: {grpc: "127.0.0.1:${port.admin}/shop.Orders"}
 start: 30s

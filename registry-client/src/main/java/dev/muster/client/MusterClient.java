@@ -6,10 +6,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -407,6 +409,45 @@ public interface MusterClient extends AutoCloseable {
         }
 
         /**
+         * Takes the nodes and the credentials from the environment variables, which {@code hosts.sh deploy} sets. No other method reads them.
+         * A variable that is set replaces what earlier calls have set, so these are the defaults for development. Tokens need {@link #token}.
+         *
+         * <ul>
+         *   <li>{@code MUSTER_ENDPOINTS}: the {@link #endpoints}, separated by commas
+         *   <li>{@code MUSTER_CACERT}, {@code MUSTER_CERT} and {@code MUSTER_KEY}: the files for {@link #tls}
+         *   <li>{@code MUSTER_NAMESPACE}: the {@link #namespace}
+         *   <li>{@code MUSTER_UNIT_CACHE}, which a keeper sets: the {@link #diskCache}, unless there is one
+         * </ul>
+         *
+         * @throws IllegalArgumentException if a certificate lacks its key or the authorities
+         */
+        public Builder environment() {
+            return environment(System.getenv());
+        }
+
+        Builder environment(Map<String, String> variables) {
+            UnaryOperator<String> value =
+                    name -> variables.getOrDefault(name, "").strip();
+            if (!value.apply("MUSTER_ENDPOINTS").isEmpty()) {
+                endpoints.clear();
+                endpoints(value.apply("MUSTER_ENDPOINTS").split("[,\\s]+", 0));
+            }
+            try {
+                TlsFiles.parse(value.apply("MUSTER_CACERT"), value.apply("MUSTER_CERT"), value.apply("MUSTER_KEY"))
+                        .ifPresent(this::tls);
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException("MUSTER_CACERT, MUSTER_CERT, MUSTER_KEY: " + e.getMessage(), e);
+            }
+            if (!value.apply("MUSTER_NAMESPACE").isEmpty()) {
+                namespace(value.apply("MUSTER_NAMESPACE"));
+            }
+            if (diskCache.isEmpty() && !value.apply("MUSTER_UNIT_CACHE").isEmpty()) {
+                diskCache(Path.of(value.apply("MUSTER_UNIT_CACHE")));
+            }
+            return this;
+        }
+
+        /**
          * Sets the name of the program, which the registry shows to operators. Up to 128 characters, {@code java} by
          * default.
          */
@@ -510,7 +551,15 @@ public interface MusterClient extends AutoCloseable {
          * @throws IllegalArgumentException if a setting is invalid, or a TLS file cannot be used
          */
         public MusterClient connect() {
-            ClientOptions options = new ClientOptions(
+            ClientOptions options = options();
+            ClientProvider provider = ClientProvider.load();
+            return crashDetection.orElse(sessionTtl.isEmpty())
+                    ? provider.connectWithCrashDetection(options)
+                    : provider.connect(options);
+        }
+
+        ClientOptions options() {
+            return new ClientOptions(
                     endpoints,
                     clientName,
                     namespace,
@@ -520,10 +569,6 @@ public interface MusterClient extends AutoCloseable {
                     discovery,
                     token,
                     tls);
-            ClientProvider provider = ClientProvider.load();
-            return crashDetection.orElse(sessionTtl.isEmpty())
-                    ? provider.connectWithCrashDetection(options)
-                    : provider.connect(options);
         }
     }
 }

@@ -4,8 +4,11 @@ package dev.muster.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.muster.tls.TlsFiles;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +20,42 @@ class ClientOptionsTest {
         assertThat(ClientOptions.DEFAULT_NAMESPACE).isEqualTo("default");
         assertThat(ClientOptions.DEFAULT_SESSION_TTL).isEqualTo(Duration.ofSeconds(10));
         assertThat(ClientOptions.DEFAULT_REQUEST_TIMEOUT).isEqualTo(Duration.ofSeconds(10));
+    }
+
+    @Test
+    void variablesReplaceEarlierSettings() {
+        ClientOptions options = MusterClient.builder()
+                .endpoints("127.0.0.1:7440")
+                .environment(Map.of(
+                        "MUSTER_ENDPOINTS", "alpha:7440, beta:7440",
+                        "MUSTER_CACERT", "ca.pem",
+                        "MUSTER_CERT", "orders.pem",
+                        "MUSTER_KEY", "orders-key.pem",
+                        "MUSTER_NAMESPACE", "shop",
+                        "MUSTER_UNIT_CACHE", "cache"))
+                .options();
+
+        assertThat(options.endpoints()).containsExactly("alpha:7440", "beta:7440");
+        assertThat(options.tls())
+                .contains(TlsFiles.of(Path.of("ca.pem"), Path.of("orders.pem"), Path.of("orders-key.pem")));
+        assertThat(options.namespace()).isEqualTo("shop");
+        assertThat(options.diskCache()).contains(Path.of("cache"));
+    }
+
+    @Test
+    void settingsStayWithoutVariables() {
+        MusterClient.Builder builder = MusterClient.builder()
+                .endpoints("alpha:7440")
+                .namespace("shop")
+                .tls(TlsFiles.of(Path.of("ca.pem")))
+                .diskCache(Path.of("own"));
+        ClientOptions before = builder.options();
+
+        assertThat(builder.environment(Map.of("MUSTER_ENDPOINTS", " ", "MUSTER_UNIT_CACHE", "cache"))
+                        .options())
+                .isEqualTo(before);
+        assertThatThrownBy(() -> builder.environment(Map.of("MUSTER_CERT", "orders.pem")))
+                .hasMessageStartingWith("MUSTER_CACERT, MUSTER_CERT, MUSTER_KEY: ");
     }
 
     @ParameterizedTest

@@ -13,9 +13,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The TCP sockets that listen on one port of this host. Immutable. */
 public final class ListenerTable {
@@ -45,13 +47,28 @@ public final class ListenerTable {
 
     /** Reads the tables of the kernel. The result is empty on other systems than Linux. */
     public static ListenerTable read(int port) throws IOException {
+        return new ListenerTable(listeningLines(), port);
+    }
+
+    /** Reads the tables once for several ports. */
+    public static Map<Integer, ListenerTable> read(Set<Integer> ports) throws IOException {
+        List<String> lines = ports.isEmpty() ? List.of() : listeningLines();
+        return ports.stream().collect(Collectors.toMap(port -> port, port -> new ListenerTable(lines, port)));
+    }
+
+    /** The connections of a busy host could fill a small heap. */
+    private static List<String> listeningLines() throws IOException {
         List<String> lines = new ArrayList<>();
         for (Path file : FILES) {
             if (Files.isReadable(file)) {
-                lines.addAll(Files.readAllLines(file));
+                try (Stream<String> all = Files.lines(file)) {
+                    all.filter(line -> line.contains(" " + LISTEN_STATE + " ")).forEach(lines::add);
+                } catch (UncheckedIOException e) {
+                    throw new IOException(file + ": " + e.getMessage(), e);
+                }
             }
         }
-        return new ListenerTable(lines, port);
+        return lines;
     }
 
     /** Returns the local addresses of the sockets, those of IPv4 first. */

@@ -9,7 +9,9 @@ import static dev.muster.keeper.control.Messages.waitFor;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import dev.muster.client.InstanceKey;
 import dev.muster.config.SecretVariables;
 import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.incident.IncidentArchive;
@@ -17,9 +19,12 @@ import dev.muster.keeper.incident.IncidentJournal;
 import dev.muster.keeper.manifest.EnvironmentFile;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Manifests;
+import dev.muster.keeper.registration.MaintenanceLookup;
+import dev.muster.keeper.registration.MaintenanceLookup.Answer;
 import dev.muster.keeper.rollout.HostUnits;
 import dev.muster.keeper.rollout.Operations;
 import dev.muster.keeper.unit.Unit;
+import dev.muster.keeper.unit.UnitDeployer;
 import dev.muster.keeper.unit.context.KeeperContext;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,8 +32,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -46,6 +54,9 @@ import java.util.stream.Stream;
 final class ControlCommands {
     private static final Gson JSON = new Gson();
 
+    /** The field of a unit, and the flag with which {@code ps} asks for it. Clients that poll do without. */
+    private static final String MAINTENANCE = "maintenance";
+
     private static final int MAX_INCIDENTS = 1_000;
     private static final int DEFAULT_INCIDENTS = 20;
     private static final long MAX_PAUSE = Duration.ofDays(1).toMillis();
@@ -60,13 +71,15 @@ final class ControlCommands {
     private final Executor loop;
     private final InstantSource clock;
     private final Supplier<String> registry;
+    private final MaintenanceLookup maintenance;
 
     ControlCommands(
             KeeperConfig config,
             HostUnits units,
             Operations operations,
             KeeperContext context,
-            Supplier<String> registry) {
+            Supplier<String> registry,
+            MaintenanceLookup maintenance) {
         this.manifests = config.manifests();
         this.units = units;
         this.operations = operations;
@@ -77,12 +90,16 @@ final class ControlCommands {
         this.loop = context.loop();
         this.clock = context.clock();
         this.registry = registry;
+        this.maintenance = maintenance;
     }
 
     JsonObject execute(JsonObject request) {
         String command = requiredText(request, "do");
         return switch (command) {
-            case "ps" -> flag(request, RolloutCommands.EXPOSURE) ? psWithExposure() : onLoop(this::ps);
+            case "ps" ->
+                flag(request, RolloutCommands.EXPOSURE)
+                        ? psWithExposure()
+                        : flag(request, MAINTENANCE) ? psWithMaintenance() : onLoop(this::ps);
             case "start" -> withUnit(request, () -> start(request, "is started", Unit::start));
             case "stop" -> withUnit(request, () -> onLoop(() -> stop(request)));
             case "restart" -> withUnit(request, () -> start(request, "is restarted", Unit::restart));
@@ -101,7 +118,7 @@ final class ControlCommands {
             case "incident" -> incident(request);
             case "apply" -> rollouts.apply(request);
             case "replace" -> rollouts.replace(request);
-            case "progress" -> onLoop(() -> rollouts.progress(request));
+            case "progress" -> rollouts.withLoopbackWarnings(onLoop(() -> rollouts.progress(request)));
             case "cancel" -> onLoop(rollouts::cancel);
             case "shutdown" -> onLoop(rollouts::shutDown);
             default ->
@@ -137,10 +154,34 @@ final class ControlCommands {
         return answer;
     }
 
+    private JsonObject psWithMaintenance() {
+        Map<String, InstanceKey> keys = new HashMap<>();
+        JsonObject answer = onLoop(() -> {
+            units.all().forEach(unit -> unit.probes().instance().ifPresent(key -> keys.put(unit.unit(), key)));
+            return ps();
+        });
+        Map<InstanceKey, Answer> found = registry.get().isEmpty() ? maintenance.of(keys.values()) : Map.of();
+        for (JsonElement each : answer.getAsJsonArray("units")) {
+            JsonObject status = each.getAsJsonObject();
+            InstanceKey key = keys.get(status.get("unit").getAsString());
+            Answer state = key == null ? Answer.UNLISTED : found.getOrDefault(key, Answer.UNKNOWN);
+            status.addProperty(MAINTENANCE, state.name().toLowerCase(Locale.ROOT));
+        }
+        return answer;
+    }
+
     private JsonObject ps() {
         JsonArray all = new JsonArray();
         for (Unit unit : units.all()) {
             JsonObject status = unit.status();
+            status.addProperty(
+                    "version",
+                    unit.deployer()
+                            .map(UnitDeployer::deployed)
+                            .orElse(unit.manifest())
+                            .listing()
+                            .map(Manifest.Listing::version)
+                            .orElse(""));
             status.addProperty("undefined", units.isUndefined(unit));
             status.addProperty("unsaved", unit.storageProblem().isPresent());
             status.addProperty("note", notes(unit, status.get("note").getAsString()));

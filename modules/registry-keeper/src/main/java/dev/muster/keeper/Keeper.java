@@ -17,6 +17,8 @@ import dev.muster.keeper.process.Launcher;
 import dev.muster.keeper.process.Processes;
 import dev.muster.keeper.process.Signals;
 import dev.muster.keeper.registration.Confirmation;
+import dev.muster.keeper.registration.HostAddress;
+import dev.muster.keeper.registration.MaintenanceLookup;
 import dev.muster.keeper.registration.UnitRegistrations;
 import dev.muster.keeper.rollout.HostUnits;
 import dev.muster.keeper.rollout.Operations;
@@ -97,7 +99,11 @@ final class Keeper implements AutoCloseable {
         registry = client == null ? null : new RegistryWatch(client.cluster());
         registrations = client == null
                 ? null
-                : new UnitRegistrations(client, KeeperRegistration.key(config.host()), new RegistrationListener());
+                : new UnitRegistrations(
+                        client,
+                        KeeperRegistration.key(config.host()),
+                        new HostAddress(config.endpoints()),
+                        new RegistrationListener());
         KeeperContext context = context(config, guard);
 
         KeeperContext.RegistryAccess access = registryAccess(registrations, client);
@@ -114,7 +120,12 @@ final class Keeper implements AutoCloseable {
                         loop)
                 .join();
         ControlCommands commands = new ControlCommands(
-                config, units, operations, context, registry == null ? () -> "" : registry::problem);
+                config,
+                units,
+                operations,
+                context,
+                registry == null ? () -> "" : registry::problem,
+                new MaintenanceLookup(Optional.ofNullable(client)));
         control = new ControlSocket(config.data().resolve("control"), commands::execute);
         var unused = loop.scheduleWithFixedDelay(this::tick, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
     }

@@ -6,6 +6,7 @@ import com.google.gson.GsonBuilder;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.muster.config.FileProblem;
+import dev.muster.keeper.manifest.LoopbackAdvice;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.ManifestAdvice;
 import dev.muster.keeper.manifest.Manifests;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Implements {@code muster keeper validate}: prints the problems of invalid manifests and the parsed values of valid
@@ -51,7 +53,8 @@ final class ManifestCheck {
             manifests.units().forEach(this::checkRegistration);
             manifests.warnings().forEach(err::println);
             valid.stream()
-                    .flatMap(unit -> ManifestAdvice.about(unit).stream())
+                    .flatMap(unit ->
+                            Stream.concat(ManifestAdvice.about(unit).stream(), LoopbackAdvice.about(unit).stream()))
                     .distinct()
                     .forEach(err::println);
             manifests.misnamed().forEach((file, reason) -> err.println(file + ": " + reason));

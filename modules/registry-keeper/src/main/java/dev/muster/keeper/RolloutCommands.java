@@ -8,12 +8,15 @@ import static dev.muster.keeper.control.Messages.requiredText;
 import static dev.muster.keeper.control.Messages.waitFor;
 
 import com.google.gson.Gson;
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import dev.muster.config.FileProblem;
 import dev.muster.config.TokenFile;
 import dev.muster.config.node.Settings;
 import dev.muster.keeper.convert.KeyExposure;
 import dev.muster.keeper.manifest.EnvironmentFile;
+import dev.muster.keeper.manifest.LoopbackAdvice;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.ManifestAdvice;
 import dev.muster.keeper.manifest.Manifests;
@@ -33,9 +36,11 @@ import dev.muster.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -76,8 +81,38 @@ final class RolloutCommands {
                     problems,
                     flag(request, "prune") ? Plan.Removal.ALL : Plan.Removal.SURPLUS_COPIES);
             exposure.ifPresent(warning -> answer.addProperty(EXPOSURE, warning));
+            if (answer.has("remarks")) {
+                addProgramRemarks(answer, defined.units(), flag(request, "dryRun"));
+            }
             return answer;
         });
+    }
+
+    /** After a real deployment, the sockets show where a program listens. */
+    private void addProgramRemarks(JsonObject plan, List<Manifest> defined, boolean isDryRun) {
+        Set<String> kept = defined.stream().map(Manifest::unit).collect(Collectors.toCollection(HashSet::new));
+        plan.getAsJsonArray("changes").asList().stream()
+                .map(JsonElement::getAsJsonObject)
+                .filter(change -> !change.get("action").getAsString().equals(lowerCase(PlannedChange.Verb.UPDATE)))
+                .forEach(change -> kept.remove(change.get("unit").getAsString()));
+        JsonArray remarks = plan.getAsJsonArray("remarks");
+        onLoop(() -> new RunningPrograms(units.all())).changedFiles(kept).forEach(remarks::add);
+        if (isDryRun) {
+            defined.stream()
+                    .flatMap(manifest -> LoopbackAdvice.about(manifest).stream())
+                    .distinct()
+                    .forEach(remarks::add);
+        }
+    }
+
+    /** Completes the answer of {@link #progress}. */
+    JsonObject withLoopbackWarnings(JsonObject progress) {
+        if (progress.get("state").getAsString().equals(lowerCase(Rollout.State.DONE))) {
+            onLoop(() -> new RunningPrograms(units.all()))
+                    .loopbackWarnings()
+                    .forEach(progress.getAsJsonArray("warnings")::add);
+        }
+        return progress;
     }
 
     /** The warning if some of these units could read a secret of this keeper or of a node. */

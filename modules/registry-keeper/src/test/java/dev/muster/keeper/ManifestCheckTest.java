@@ -56,6 +56,14 @@ final class ManifestCheckTest {
     }
 
     @Test
+    void aProgramOnLoopbackIsValidButGetsAWarning() throws IOException {
+        manifest("orders-1.yaml", ORDERS.replace("10.0.0.5", "'${address}'") + "environment: {HOST: localhost}\n");
+
+        assertThat(check("simple")).isEqualTo(ExitCode.OK);
+        assertThat(text(err)).contains("orders-1: the program seems to listen only at localhost");
+    }
+
+    @Test
     void whatWasUnderstoodIsShownBehindTheLinesForScripts() throws IOException {
         manifest("orders-1.yaml", ORDERS);
 

@@ -5,6 +5,8 @@ import com.google.gson.JsonObject;
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
+import dev.muster.cli.manifest.Programs;
+import dev.muster.cli.output.Format;
 import dev.muster.cli.output.IncidentView;
 import dev.muster.cli.output.JsonFields;
 import dev.muster.cli.output.Output;
@@ -62,12 +64,50 @@ public final class KeeperCommand {
         this.context = context;
     }
 
+    @Command(
+            name = "init",
+            header = "Prints a manifest for a jar, a directory for Node.js, or a command.",
+            description = {
+                "Recognizes Spring Boot and Actuator without running the jar. Any other program gets its port in the "
+                        + "variable PORT, and for '$PORT' in an argument. A command runs in the current directory. "
+                        + "Needs no keeper.",
+                "Example: muster keeper init orders.jar > orders.yaml",
+                "Example: muster keeper init --name reports -- gunicorn --bind '0.0.0.0:$PORT' app:app"
+            })
+    int init(
+            @Option(
+                            names = "--name",
+                            paramLabel = "SERVICE",
+                            description = "The name of the service. Default: that of the application or its file")
+                    @Nullable
+                    String name,
+            @Parameters(
+                            arity = "1..*",
+                            paramLabel = "PROGRAM",
+                            description = "The jar, directory or program, and its arguments. Write -- before options.")
+                    List<String> words) {
+        Programs programs = new Programs(
+                Path.of("").toAbsolutePath(),
+                context.environment().getOrDefault("PATH", ""),
+                warning -> context.console().printMessage("warning: " + warning));
+        context.console()
+                .data(programs.draft(words, Optional.ofNullable(name), context.namespaceOption())
+                        .text());
+        return ExitCode.OK.number();
+    }
+
     @Command(name = "ps", header = "Lists the units and their state.")
     int ps() {
-        JsonObject answer = socket().ps();
-        List<JsonObject> units = UnitView.units(answer);
         Output output = context.output();
-        output.list(output.isTable() ? UnitView.withMemory() : UnitView.COLUMNS, units, () -> answer);
+        boolean isForPerson = output.isTableOnTerminal();
+        JsonObject answer = isForPerson || context.settings().format() == Format.JSON
+                ? socket().psWithMaintenance()
+                : socket().ps();
+        List<JsonObject> units = UnitView.units(answer);
+        output.list(
+                isForPerson ? UnitView.forTerminal() : output.isTable() ? UnitView.withMemory() : UnitView.COLUMNS,
+                units,
+                () -> answer);
         units.stream().flatMap(UnitView::remarks).map(TerminalText::line).forEach(output::printMessage);
         if (units.isEmpty()) {
             output.printMessage(

@@ -38,6 +38,11 @@ final class KeeperSocket {
         return send(new JsonFields().text("do", "ps").text("exposure", "true").toObject());
     }
 
+    /** Like {@link #ps}. Keepers from 0.7.0 on ask the registry which units are in maintenance. */
+    JsonObject psWithMaintenance() {
+        return send(new JsonFields().text("do", "ps").flag("maintenance", true).toObject());
+    }
+
     /**
      * Sends a request.
      *

@@ -30,6 +30,11 @@ public final class Output {
         return format == Format.TABLE || format == Format.WIDE;
     }
 
+    /** Returns whether a person reads the table, so that it may have further columns. */
+    public boolean isTableOnTerminal() {
+        return isTable() && console.isTerminal();
+    }
+
     /** Returns whether tables have to fit a terminal. No script reads such a table. */
     boolean isCompact() {
         return format == Format.TABLE && console.isTerminal();

@@ -13,24 +13,55 @@ import java.util.stream.StreamSupport;
 
 /** Formats the units of a keeper as table rows. The input is the JSON answer of the keeper. Stateless. */
 public final class UnitView {
-    public static final Columns<JsonObject> COLUMNS = Columns.<JsonObject>none()
+    private static final Columns<JsonObject> FIRST_COLUMNS = Columns.<JsonObject>none()
             .text("UNIT", unit -> text(unit, "unit"))
             .text("KIND", unit -> text(unit, "kind"))
             .text("PHASE", unit -> text(unit, "phase"))
             .number("PID", unit -> number(unit, "pid"))
             .text("SINCE", unit -> moment(unit, "sinceMillis"))
             .number("STARTS", unit -> number(unit, "starts"))
-            .text("WANTED", unit -> text(unit, "wanted").equals("false") ? "no" : "yes")
-            .optionalText("PAUSED UNTIL", unit -> moment(unit, "pausedUntilMillis"))
-            .optionalText("ROUTES", UnitView::routes)
-            .details("KIND", "SINCE")
-            .optionalText("NOTE", unit -> text(unit, "note"));
+            .text("WANTED", unit -> text(unit, "wanted").equals("false") ? "no" : "yes");
+
+    public static final Columns<JsonObject> COLUMNS = withNotes(FIRST_COLUMNS);
 
     private UnitView() {}
 
+    private static Columns<JsonObject> withNotes(Columns<JsonObject> columns) {
+        return columns.optionalText("PAUSED UNTIL", unit -> moment(unit, "pausedUntilMillis"))
+                .optionalText("ROUTES", UnitView::routes)
+                .details("KIND", "SINCE")
+                .optionalText("NOTE", unit -> text(unit, "note"));
+    }
+
+    /** Returns the columns for a terminal. Scripts may read a table in a pipe, so that has no further ones. */
+    public static Columns<JsonObject> forTerminal() {
+        return withMemory(withNotes(FIRST_COLUMNS
+                .optionalText("VERSION", unit -> text(unit, "version"))
+                .optionalText("PORT", UnitView::ports)
+                .optionalText(
+                        "MAINTENANCE",
+                        unit -> text(unit, "maintenance").matches("yes|unknown") ? text(unit, "maintenance") : "")));
+    }
+
+    /** A unit that is down keeps its last ports, at which nothing listens. */
+    private static String ports(JsonObject unit) {
+        JsonObject ports = unit.getAsJsonObject("ports");
+        if (ports == null || text(unit, "phase").matches("down|gave-up")) {
+            return "";
+        }
+        return ports.keySet().stream()
+                .sorted()
+                .map(name -> (ports.size() == 1 ? "" : name + "=") + text(ports, name))
+                .collect(Collectors.joining(","));
+    }
+
     /** Returns the columns for people. Those for scripts never change. */
     public static Columns<JsonObject> withMemory() {
-        return COLUMNS.optionalText(
+        return withMemory(COLUMNS);
+    }
+
+    private static Columns<JsonObject> withMemory(Columns<JsonObject> columns) {
+        return columns.optionalText(
                 "MEMORY",
                 unit -> unit.has("sizes")
                         ? objects(unit, "sizes").stream()

@@ -8,11 +8,14 @@ import dev.muster.cli.FakeMuster;
 import dev.muster.cli.Shell;
 import dev.muster.cli.Shell.Run;
 import dev.muster.cli.heap.SampleDump;
+import dev.muster.cli.output.Console;
 import dev.muster.client.LookupResult;
 import dev.muster.client.MusterException;
 import dev.muster.client.ServiceInstance;
 import dev.muster.support.Child;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -83,6 +86,22 @@ final class KeeperCommandTest {
                 {"route":"pay","service":"pay"}]}]}""";
 
         assertThat(run("keeper", "ps").data()).contains("ROUTES", "orders 1m5s old, pay none");
+    }
+
+    @Test
+    void onlyATerminalShowsVersionPortAndMaintenance() {
+        answer = UNITS.replace("\"ports\"", "\"version\":\"1.4\",\"maintenance\":\"yes\",\"ports\"");
+        StringWriter screen = new StringWriter();
+        Console terminal = new Console(
+                new PrintWriter(screen), new PrintWriter(new StringWriter()), question -> Optional.empty(), true);
+
+        shell.run(terminal, "keeper", "ps", "--data", folder.toString());
+
+        assertThat(screen.toString()).containsPattern("VERSION +PORT +MAINTENANCE +NOTE\n.* 1.4 +22000 +yes\n");
+        assertThat(orders).singleElement().asString().contains("\"maintenance\":true");
+        assertThat(run("keeper", "ps").data()).doesNotContain("VERSION", "PORT", "MAINTENANCE");
+        assertThat(run("keeper", "ps", "-w", "wide").data()).doesNotContain("VERSION", "PORT", "MAINTENANCE");
+        assertThat(run("keeper", "ps", "-w", "simple").data()).doesNotContain("1.4", "22000");
     }
 
     @Test

@@ -166,7 +166,10 @@ public record Manifest(
      * @param host the host that clients connect to
      * @param port a fixed port; empty if the keeper allocates one from its range
      */
-    public record Address(String name, String protocol, String host, OptionalInt port) {}
+    public record Address(String name, String protocol, String host, OptionalInt port) {
+        /** As the host: the address at which other hosts reach this one, which is determined at each registration. */
+        public static final String OWN_ADDRESS = "${address}";
+    }
 
     /**
      * A periodic health check.

@@ -18,6 +18,7 @@ import java.util.Optional;
  */
 public final class RegistryRules {
     private static final int ANY_PORT = 1;
+    private static final String ANY_ADDRESS = "127.0.0.1";
 
     private RegistryRules() {}
 
@@ -56,7 +57,7 @@ public final class RegistryRules {
             instance.addEndpoints(Endpoint.newBuilder()
                     .setName(address.name())
                     .setProtocol(address.protocol())
-                    .setHost(address.host())
+                    .setHost(address.host().equals(Address.OWN_ADDRESS) ? ANY_ADDRESS : address.host())
                     .setPort(address.port().orElse(ANY_PORT)));
         }
         return RegisterRequest.newBuilder().setInstance(instance).build();

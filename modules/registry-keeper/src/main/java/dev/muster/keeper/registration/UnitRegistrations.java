@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.registration;
 
+import dev.muster.client.Endpoint;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.InstanceUpdate;
@@ -9,7 +10,9 @@ import dev.muster.client.MusterException;
 import dev.muster.client.Registration;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceSnapshot;
+import dev.muster.config.system.SystemNames;
 import dev.muster.host.DaemonThreads;
+import dev.muster.keeper.manifest.Manifest.Address;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -22,6 +25,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +54,8 @@ public final class UnitRegistrations implements AutoCloseable {
     private final MusterClient client;
     private final InstanceOwners owners;
     private final ListingChecks checks;
+    private final InstanceKey keeper;
+    private final Supplier<String> address;
     private final Listener listener;
     private final ScheduledExecutorService thread;
     /** The desired states that the thread has not applied yet, by unit. Empty means deregistered. */
@@ -99,8 +105,11 @@ public final class UnitRegistrations implements AutoCloseable {
      * Uses a client that the caller owns and closes.
      *
      * @param keeper the key of this keeper's own instance
+     * @param address replaces {@link Address#OWN_ADDRESS}; it may block
      */
-    public UnitRegistrations(MusterClient client, InstanceKey keeper, Listener listener) {
+    public UnitRegistrations(MusterClient client, InstanceKey keeper, Supplier<String> address, Listener listener) {
+        this.keeper = keeper;
+        this.address = address;
         this.client = client;
         this.owners = new InstanceOwners(client, keeper);
         this.checks = new ListingChecks(client);
@@ -229,7 +238,7 @@ public final class UnitRegistrations implements AutoCloseable {
                 && entry.desired.instance.status(next.instance.status()).equals(next.instance)) {
             setStatus(unit, registration, next.instance.status());
         } else {
-            registration.replace(next.instance);
+            registration.replace(located(next.instance));
             entries.put(unit, new Entry(next, registration, entry.problem));
         }
     }
@@ -251,6 +260,20 @@ public final class UnitRegistrations implements AutoCloseable {
         } else {
             register(unit, next.with(next.instance, ""), false);
         }
+    }
+
+    /** The keeper's own instance names the addresses of its units, for the maintenance of its host. */
+    private ServiceInstance located(ServiceInstance instance) {
+        String addresses = instance.metadata().getOrDefault(SystemNames.KEEPER_ADDRESSES, "");
+        if (instance.key().equals(keeper) && addresses.contains(Address.OWN_ADDRESS)) {
+            return instance.metadata(
+                    SystemNames.KEEPER_ADDRESSES, addresses.replace(Address.OWN_ADDRESS, address.get()));
+        }
+        return instance.endpoints(instance.endpoints().stream()
+                .map(each -> each.host().equals(Address.OWN_ADDRESS)
+                        ? new Endpoint(each.name(), each.protocol(), address.get(), each.port())
+                        : each)
+                .toList());
     }
 
     private static void deregister(@Nullable Entry entry) {
@@ -283,7 +306,7 @@ public final class UnitRegistrations implements AutoCloseable {
             retryLater(unit, desired, problem, OWNED_RETRY, true);
             return;
         }
-        Registration registration = client.announce(desired.instance, desired.claim);
+        Registration registration = client.announce(located(desired.instance), desired.claim);
         Entry previous = entries.get(unit);
         entries.put(unit, new Entry(desired, registration, previous == null ? "" : previous.problem));
         registration.onState(state -> {

@@ -176,7 +176,17 @@ final class StateCheck {
         Manifest.Source source = file.map(Manifest::source).orElse(RunningManifest.UNKNOWN_PROGRAM);
         if (stored == null || !isOfUser) {
             return new ProcessRecord.Details(
-                    phase, source, Map.of(), WatchMark.NONE, null, PidFile.Launch.UNKNOWN, null, false, false, null);
+                    phase,
+                    source,
+                    Map.of(),
+                    WatchMark.NONE,
+                    null,
+                    PidFile.Launch.UNKNOWN,
+                    null,
+                    false,
+                    false,
+                    null,
+                    null);
         }
         boolean isOutdated = file.isPresent()
                 && phase != Phase.DOWN
@@ -197,6 +207,7 @@ final class StateCheck {
                 isOutdated ? ProcessRecord.OF_ANOTHER_FILE : printable(stored.variables()),
                 false,
                 false,
+                null,
                 null);
     }
 

@@ -73,6 +73,7 @@ final class EarlierUnitFile {
                 null,
                 false,
                 false,
+                null,
                 null);
     }
 }

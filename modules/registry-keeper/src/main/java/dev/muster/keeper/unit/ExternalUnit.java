@@ -138,6 +138,11 @@ final class ExternalUnit implements Unit {
     }
 
     @Override
+    public Map<String, Integer> ports() {
+        return ports;
+    }
+
+    @Override
     public JsonObject status() {
         // A note means that somebody has to act: the doctor warns of it.
         String note = state.phase() == Phase.UNREADY

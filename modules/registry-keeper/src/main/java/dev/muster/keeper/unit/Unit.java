@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -69,6 +70,9 @@ public sealed interface Unit extends AutoCloseable permits UnitKeeper, ExternalU
 
     /** What the probes of the serving program show. */
     ProbeReport probes();
+
+    /** The ports of the serving program, by endpoint. */
+    Map<String, Integer> ports();
 
     /** The status for the control socket. */
     JsonObject status();

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -65,6 +66,11 @@ public final class UnitDeployer {
     /** Whether the last process got other variables than those with this digest. */
     public boolean hasOtherVariables(String digest) {
         return !machine.serving().variables().orElse(digest).equals(digest);
+    }
+
+    /** The stamps of the files with which the serving process has started; empty if none runs, or if they are unknown. */
+    public Map<String, String> programFiles() {
+        return machine.serving().programFiles();
     }
 
     /** Whether the last process was started from a manifest that a takeover has dropped. */

@@ -200,6 +200,11 @@ final class UnitKeeper implements Unit {
     }
 
     @Override
+    public Map<String, Integer> ports() {
+        return machine.serving().ports();
+    }
+
+    @Override
     public JsonObject status() {
         UnitProcess serving = machine.serving();
         JsonObject status = UnitStatus.of(

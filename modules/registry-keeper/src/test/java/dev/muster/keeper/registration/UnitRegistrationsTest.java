@@ -23,7 +23,8 @@ final class UnitRegistrationsTest implements UnitRegistrations.Listener {
                 MusterClient client = MusterClient.builder()
                         .endpoints("127.0.0.1:" + silent.getLocalPort())
                         .connect();
-                UnitRegistrations registrations = new UnitRegistrations(client, InstanceKey.of("keeper", "h"), this)) {
+                UnitRegistrations registrations =
+                        new UnitRegistrations(client, InstanceKey.of("keeper", "h"), () -> "", this)) {
             registrations.setDesired("a", Optional.of(new UnitRegistrations.DesiredRegistration(1, at(82), "", "")));
 
             assertThat(registrations.isMissingFrom(list())).isTrue();

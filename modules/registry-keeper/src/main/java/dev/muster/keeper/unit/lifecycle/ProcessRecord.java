@@ -43,6 +43,7 @@ public record ProcessRecord(
      * @param isStillListed whether its drain waits for the registry and the routes
      * @param awaitsCalls whether its stop waits for its connections
      * @param reported null if that is unknown
+     * @param programFiles the stamps of the files with which it has started; null if they are unknown
      */
     public record Details(
             Phase phase,
@@ -54,7 +55,8 @@ public record ProcessRecord(
             @Nullable String variables,
             boolean isStillListed,
             boolean awaitsCalls,
-            @Nullable ReportedFaults reported) {}
+            @Nullable ReportedFaults reported,
+            @Nullable Map<String, String> programFiles) {}
 
     public ProcessRecord withSlot(int other) {
         return new ProcessRecord(start, other, process, ports, claim, details);

@@ -75,6 +75,7 @@ public final class UnitProcess {
     private @Nullable Instant firstReady;
 
     private @Nullable String variables;
+    private @Nullable Map<String, String> programFiles;
     private ReportedFaults reported;
 
     /** Continues from a record. {@code loaded} is the manifest that the keeper has now. */
@@ -95,6 +96,7 @@ public final class UnitProcess {
         this.launch = details.launch();
         this.logStart = details.logStart();
         this.variables = details.variables();
+        this.programFiles = details.programFiles();
         this.isStillListed = details.isStillListed();
         this.awaitsCalls = details.awaitsCalls();
         this.reported = Objects.requireNonNullElse(details.reported(), ReportedFaults.NONE);
@@ -122,7 +124,8 @@ public final class UnitProcess {
                         variables,
                         isStillListed,
                         awaitsCalls,
-                        reported));
+                        reported,
+                        programFiles));
     }
 
     public long start() {
@@ -331,6 +334,15 @@ public final class UnitProcess {
         launch = newLaunch;
         logStart = mark.log();
         error.add(List.of(), mark, since);
+    }
+
+    public void launchingWith(Map<String, String> stamps) {
+        programFiles = Map.copyOf(stamps);
+    }
+
+    /** Empty if the process does not run, or if a release up to 0.6.0 has started it. */
+    public Map<String, String> programFiles() {
+        return phase == Phase.DOWN || programFiles == null ? Map.of() : programFiles;
     }
 
     public void identified(ProcessId newId) {

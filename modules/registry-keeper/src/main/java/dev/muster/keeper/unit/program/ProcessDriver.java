@@ -2,6 +2,7 @@
 package dev.muster.keeper.unit.program;
 
 import dev.muster.keeper.manifest.EnvironmentFile;
+import dev.muster.keeper.manifest.ProgramFiles;
 import dev.muster.keeper.manifest.Template;
 import dev.muster.keeper.memory.WatchMark;
 import dev.muster.keeper.process.Exit;
@@ -98,6 +99,7 @@ public final class ProcessDriver {
     public void prepare() throws IOException {
         environment = Optional.of(secrets.add(ProgramEnvironment.read(process.manifest())));
         process.allocated(new UnitPorts(process.manifest(), context.ports()).allocate(process.ports(), false));
+        process.launchingWith(ProgramFiles.stamps(process.manifest()));
         process.launching(
                 pidFile.isPresent() ? pidFile.get().beforeLaunch() : PidFile.Launch.UNKNOWN,
                 WatchMark.atEndOf(context.log(process.manifest().unit(), process.slot())),

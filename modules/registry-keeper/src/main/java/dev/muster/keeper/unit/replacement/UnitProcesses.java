@@ -110,6 +110,7 @@ public final class UnitProcesses {
                     null,
                     false,
                     false,
+                    null,
                     null);
         }
         return new UnitProcess(record, details, manifest, actions, now);

@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.manifest;
+
+import dev.muster.cli.context.CliException;
+import dev.muster.cli.output.YamlText;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Collects what is known about a program, and prints its manifest. {@code hosts.sh deploy} replaces the line with {@code folder}, so
+ * nothing else may depend on the place of the program. Not thread-safe.
+ */
+public final class ManifestDraft {
+    static final String HTTP = "http";
+
+    /** Leaves room for the host name in the id, and fits {@code muster access admit}. */
+    private static final int MAX_NAME = 55;
+
+    private static final Pattern NAME = Pattern.compile("[a-z0-9]+([._-][a-z0-9]+)*");
+
+    private final Path folder;
+    private final List<String> argv;
+    private final List<String> comments = new ArrayList<>();
+    private final Map<String, String> environment = new LinkedHashMap<>();
+
+    /** The protocols, by name. */
+    private final Map<String, String> endpoints = new LinkedHashMap<>();
+
+    private String service;
+    private String namespace = "";
+    private Optional<String> healthUrl = Optional.empty();
+
+    /** {@code argv} may contain variables of the keeper. {@code title} is the text from which the name of the service is derived. */
+    ManifestDraft(Path folder, List<String> argv, String title) {
+        this.folder = folder;
+        this.argv = new ArrayList<>(argv);
+        this.service = nameFrom(title);
+    }
+
+    static String port(String endpoint) {
+        return "${port." + endpoint + "}";
+    }
+
+    static String nameFrom(String title) {
+        return title.toLowerCase(Locale.ROOT)
+                .replaceAll("[^a-z0-9._-]", "-")
+                .replaceAll("[^a-z0-9]{2,}", "-")
+                .replaceAll("^[^a-z0-9]|[^a-z0-9]$", "");
+    }
+
+    /** Refuses a path that the keeper would change. */
+    static String literal(String path) {
+        if (path.contains("${")) {
+            throw CliException.invalid(path + ": contains ${, which begins a variable in manifests", "another name");
+        }
+        return path;
+    }
+
+    String service() {
+        return service;
+    }
+
+    void service(String name) {
+        service = name;
+    }
+
+    void namespace(String name) {
+        namespace = name;
+    }
+
+    void argument(String argument) {
+        argv.add(argument);
+    }
+
+    void variable(String name, String value) {
+        environment.put(name, value);
+    }
+
+    void comment(String sentence) {
+        comments.add(sentence);
+    }
+
+    void endpoint(String name, String protocol) {
+        endpoints.put(name, protocol);
+    }
+
+    /** The URL below which Actuator has {@code readiness} and {@code liveness}. */
+    void health(String url) {
+        healthUrl = Optional.of(url);
+    }
+
+    /** For a program of which nothing is known but the convention of these variables. */
+    void listenAtPortVariable() {
+        variable("HOST", "0.0.0.0");
+        variable("PORT", port(HTTP));
+        endpoint(HTTP, HTTP);
+        comment("The program has to listen at PORT, on all addresses.");
+    }
+
+    /** Returns the manifest, without a final newline. */
+    public String text() {
+        List<String> lines = new ArrayList<>();
+        lines.add("# A manifest for the keeper, from \"muster keeper init\". docs/reference/manifest.md has all keys.");
+        comments.forEach(comment -> lines.add("# " + comment));
+        lines.add("argv:");
+        argv.forEach(argument -> lines.add("  - " + YamlText.value(argument)));
+        lines.add("folder: " + YamlText.value(literal(folder.toString())));
+        if (!environment.isEmpty()) {
+            lines.add("environment:");
+            environment.forEach((name, value) -> lines.add("  " + name + ": " + YamlText.value(value)));
+        }
+        if (!endpoints.isEmpty()) {
+            addListing(lines);
+            addProbes(lines);
+        }
+        lines.add("trial: 10s");
+        return String.join("\n", lines);
+    }
+
+    private void addListing(List<String> lines) {
+        if (service.length() > MAX_NAME || !NAME.matcher(service).matches()) {
+            throw CliException.invalid(
+                    "the name of the service: '" + service + "'",
+                    "--name with up to " + MAX_NAME + " of a-z and 0-9, and single '.', '_' or '-' between them");
+        }
+        lines.add("register:");
+        if (!namespace.isEmpty()) {
+            lines.add("  namespace: " + YamlText.value(namespace));
+        }
+        lines.add("  service: " + service);
+        lines.add("  id: " + service + "-${host}");
+        lines.add("  endpoints:");
+        endpoints.forEach((name, protocol) -> lines.add("    " + name + ": {host: \"${address}\", port: auto"
+                + (protocol.equals(name) ? "" : ", protocol: " + protocol) + "}"));
+    }
+
+    private void addProbes(List<String> lines) {
+        if (healthUrl.isEmpty()) {
+            lines.add("# An open port proves little. Prefer a path of the program: {http: \"http://127.0.0.1:"
+                    + port(HTTP) + "/health\", ...}");
+        }
+        lines.add("ready: {" + target("readiness") + ", every: 1s, timeout: 5s, failures: 3}");
+        lines.add("alive: {" + target("liveness") + ", every: 5s, timeout: 10s, failures: 3}");
+        lines.add("start: 3m");
+    }
+
+    private String target(String group) {
+        return healthUrl
+                .map(url -> "http: " + YamlText.value(url + "/" + group))
+                .orElse("tcp: \"*:" + port(HTTP) + "\"");
+    }
+}

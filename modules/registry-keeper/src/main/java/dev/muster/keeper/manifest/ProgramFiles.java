@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.manifest;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Notices that the files behind an unchanged manifest are no longer those with which a process has started. For {@code folder} and each
+ * path in {@code argv} it notes the real path, and for code also size and time. Logs, data and settings change while a program runs, so
+ * their content does not count. Stateless.
+ */
+public final class ProgramFiles {
+    private static final int MAX_FILES = 64;
+    private static final Pattern CODE = Pattern.compile(".*\\.(jar|war|[cm]?js|ts|pyz?|rb|php|phar|pl|sh|dll)");
+
+    /** No path contains it. */
+    private static final char SEPARATOR = '\0';
+
+    private ProgramFiles() {}
+
+    /** Returns a stamp for each absolute path. A node of the registry has none, because an upgrade has its own procedure. */
+    public static Map<String, String> stamps(Manifest manifest) {
+        Map<String, String> stamps = new TreeMap<>();
+        if (!manifest.isRegistryNode()) {
+            Stream.concat(Stream.of(""), manifest.argv().stream().flatMap(ProgramFiles::possiblePaths))
+                    .flatMap(text -> resolve(manifest.folder(), text).stream())
+                    .filter(path -> stamps.size() < MAX_FILES)
+                    .forEach(path -> stamp(path).ifPresent(stamp -> stamps.put(path.toString(), stamp)));
+        }
+        return stamps;
+    }
+
+    /** Returns a phrase for each path that differs from its stamp. A directory stands for the paths below it. */
+    public static List<String> changes(Map<String, String> stamps) {
+        List<Path> changed = new ArrayList<>();
+        List<String> phrases = new ArrayList<>();
+        new TreeMap<>(stamps).forEach((name, former) -> {
+            Path path = Path.of(name);
+            Optional<String> present = stamp(path);
+            if (!present.equals(Optional.of(former)) && changed.stream().noneMatch(path::startsWith)) {
+                present.map(stamp -> target(stamp).equals(target(former))
+                                ? name + " has changed"
+                                : name + " now leads to " + target(stamp))
+                        .or(() -> hasCode(former) ? Optional.of(name + " is gone") : Optional.empty())
+                        .ifPresent(phrase -> {
+                            changed.add(path);
+                            phrases.add(phrase);
+                        });
+            }
+        });
+        return phrases;
+    }
+
+    /** An argument itself, the value of {@code --name=value}, and the entries of a class path. */
+    private static Stream<String> possiblePaths(String argument) {
+        if (Template.hasPort(argument)) {
+            return Stream.empty();
+        }
+        String text = Template.fill(argument, Map.of());
+        return Stream.concat(Stream.of(text), Stream.of(text.split("[=:]", -1))).distinct();
+    }
+
+    private static Optional<Path> resolve(Path folder, String text) {
+        try {
+            return Optional.of(folder.resolve(text.replaceFirst("^\\./", "")));
+        } catch (InvalidPathException noPath) {
+            return Optional.empty();
+        }
+    }
+
+    /** Empty if the path leads nowhere. {@code /dev/stdout} leads elsewhere for each process. */
+    private static Optional<String> stamp(Path path) {
+        if (path.startsWith("/dev") || path.startsWith("/proc")) {
+            return Optional.empty();
+        }
+        try {
+            Path real = path.toRealPath();
+            BasicFileAttributes file = Files.readAttributes(real, BasicFileAttributes.class);
+            boolean isCode = file.isRegularFile()
+                    && (Files.isExecutable(real)
+                            || CODE.matcher(path.toString()).matches());
+            return Optional.of(
+                    isCode
+                            ? real.toString() + SEPARATOR + file.size() + " " + file.lastModifiedTime()
+                            : real.toString());
+        } catch (IOException noFile) {
+            return Optional.empty();
+        }
+    }
+
+    private static boolean hasCode(String stamp) {
+        return stamp.indexOf(SEPARATOR) >= 0;
+    }
+
+    private static String target(String stamp) {
+        return hasCode(stamp) ? stamp.substring(0, stamp.indexOf(SEPARATOR)) : stamp;
+    }
+}

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.registration;
+
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Finds the address at which other hosts reach this one: the source of its packets to the nodes. If all nodes are behind loopback, it is
+ * the first address of a network interface. Sends no packets, but may wait for a name server. Confined to one thread.
+ */
+public final class HostAddress implements Supplier<String> {
+    private final List<String> endpoints;
+    private final Function<String, Optional<InetAddress>> sourceTowards;
+    private final Supplier<List<InetAddress>> interfaces;
+
+    /** Stays in use while the names of the nodes cannot be resolved. */
+    private Optional<InetAddress> last = Optional.empty();
+
+    /** Takes the nodes, each {@code host:port}. */
+    public HostAddress(List<String> endpoints) {
+        this(endpoints, HostAddress::sourceTowards, HostAddress::ofInterfaces);
+    }
+
+    HostAddress(
+            List<String> endpoints,
+            Function<String, Optional<InetAddress>> sourceTowards,
+            Supplier<List<InetAddress>> interfaces) {
+        this.endpoints = endpoints;
+        this.sourceTowards = sourceTowards;
+        this.interfaces = interfaces;
+    }
+
+    /** Returns a loopback address only if the host has no other one. */
+    @Override
+    public String get() {
+        last = endpoints.stream()
+                .map(endpoint -> endpoint.substring(0, Math.max(0, endpoint.lastIndexOf(':'))))
+                .flatMap(host -> sourceTowards.apply(host).stream())
+                .filter(HostAddress::isRoutable)
+                .findFirst()
+                .or(() -> last);
+        InetAddress address = last.or(() -> interfaces.get().stream()
+                        .filter(HostAddress::isRoutable)
+                        .min(Comparator.comparing(each -> !(each instanceof Inet4Address))))
+                .orElseGet(InetAddress::getLoopbackAddress);
+        // The name of an interface means nothing to other hosts.
+        return address.getHostAddress().replaceFirst("%.*", "");
+    }
+
+    private static boolean isRoutable(InetAddress address) {
+        return !address.isLoopbackAddress() && !address.isLinkLocalAddress() && !address.isAnyLocalAddress();
+    }
+
+    private static Optional<InetAddress> sourceTowards(String host) {
+        try (DatagramSocket socket = new DatagramSocket()) {
+            socket.connect(new InetSocketAddress(InetAddress.getByName(host), 1));
+            return Optional.of(socket.getLocalAddress());
+        } catch (IOException | RuntimeException unreachable) {
+            return Optional.empty();
+        }
+    }
+
+    /** Ordered by index, so that the bridges of containers follow the hardware. */
+    private static List<InetAddress> ofInterfaces() {
+        List<InetAddress> addresses = new ArrayList<>();
+        try {
+            for (NetworkInterface each : NetworkInterface.networkInterfaces()
+                    .sorted(Comparator.comparingInt(NetworkInterface::getIndex))
+                    .toList()) {
+                if (each.isUp()) {
+                    each.inetAddresses().forEach(addresses::add);
+                }
+            }
+            return addresses;
+        } catch (SocketException noNetwork) {
+            return addresses;
+        }
+    }
+}

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.registration;
+
+import dev.muster.client.InstanceKey;
+import dev.muster.client.LookupQuery;
+import dev.muster.client.MusterClient;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Asks the registry which instances are in maintenance. Thread-safe. */
+public final class MaintenanceLookup {
+    /** {@code ps} is needed most while the registry is away. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    /** What the registry says about an instance. */
+    public enum Answer {
+        YES,
+        NO,
+        UNLISTED,
+        UNKNOWN
+    }
+
+    private final Optional<MusterClient> client;
+
+    /** Without a client, nothing is listed. */
+    public MaintenanceLookup(Optional<MusterClient> client) {
+        this.client = client;
+    }
+
+    /** Blocks until all lookups have ended, at most for their timeout. */
+    public Map<InstanceKey, Answer> of(Collection<InstanceKey> keys) {
+        Map<InstanceKey, CompletableFuture<Answer>> lookups = new HashMap<>();
+        keys.forEach(key -> lookups.put(
+                key,
+                client.map(present -> lookUp(present, key))
+                        .orElseGet(() -> CompletableFuture.completedFuture(Answer.UNLISTED))));
+        Map<InstanceKey, Answer> answers = new HashMap<>();
+        lookups.forEach((key, lookup) -> answers.put(key, lookup.join()));
+        return answers;
+    }
+
+    private static CompletableFuture<Answer> lookUp(MusterClient client, InstanceKey key) {
+        return client.lookupAsync(LookupQuery.of(key.service())
+                        .namespace(key.namespace())
+                        .id(key.id())
+                        .withNotServing())
+                .thenApply(result -> result.instances().stream()
+                        .map(listed -> listed.listing().inMaintenance() ? Answer.YES : Answer.NO)
+                        .findFirst()
+                        .orElse(Answer.UNLISTED))
+                .exceptionally(noAnswer -> Answer.UNKNOWN)
+                .completeOnTimeout(Answer.UNKNOWN, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+}
