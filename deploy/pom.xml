@@ -214,6 +214,30 @@
 
   <profiles>
     <profile>
+      <id>applications</id>
+      <activation>
+        <property>
+          <name>test.tags</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <!-- Only for the order of the build: HostsDeployIT needs its jar. -->
+          <groupId>dev.muster</groupId>
+          <artifactId>spring-jpa-web</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <!-- Adds the Java libraries to the distribution. The quick start, which compiles no tests, saves their build and Spring's download. -->
       <id>libraries</id>
       <activation>

@@ -9,3 +9,5 @@ stop: SIGINT
 reload: [/bin/true, "${pid}"]
 register: {service: worker, endpoints: {http: {host: 127.0.0.1, port: "808${copy}"}}}
 alive: {tcp: "127.0.0.1:${port.http}", timeout: 5s, failures: 3}
+folder: FOLDER/every-key
+release: {id: r1, environment-file: FOLDER/every-key/worker.env}

@@ -45,6 +45,7 @@ final class HostFunctionsIT {
         for (String file : List.of(
                 "pem.sh",
                 "on-host-facts.sh",
+                "on-host-releases.sh",
                 "on-host-services.sh",
                 "on-host-settings.sh",
                 "on-host-users.sh",

@@ -35,7 +35,7 @@ final class HostsStepsIT {
             fi
             read -r variables
             echo "$variables" >"$FOLDER/variables"
-            LC_ALL=C read -r -N "$(cat "$HOSTS"/pem.sh "$HOSTS"/on-host*.sh | wc -c)" functions
+            LC_ALL=C read -r -N "$(cat "$HOSTS"/{pem,checksum}.sh "$HOSTS"/on-host*.sh | wc -c)" functions
             read -r call
             echo "$2 ${call% ; exit}" >>"$FOLDER/calls"
             case $call in

@@ -65,12 +65,12 @@ public final class Histories implements AutoCloseable {
                 manifest.name(),
                 history -> !isDeployed && history.hasServedLast(manifest)
                         ? history
-                        : history.served(Release.of(manifest, ReleaseFiles.of(manifest), now)));
+                        : history.served(release(history, manifest, now)));
     }
 
     public void failed(Manifest manifest, String reason, Instant now) {
         String cause = reason.substring(0, Math.min(reason.length(), MAX_CAUSE_CHARS));
-        change(manifest.name(), history -> history.failed(Release.of(manifest, ReleaseFiles.of(manifest), now), cause));
+        change(manifest.name(), history -> history.failed(release(history, manifest, now), cause));
     }
 
     /** A rollback begins. */
@@ -81,6 +81,16 @@ public final class Histories implements AutoCloseable {
     /** The first release of a manifest is taken back. */
     public void removed(String name) {
         change(name, History::removed);
+    }
+
+    /** A log that the arguments name appears after the first start, and makes no other release. */
+    private static Release release(History history, Manifest manifest, Instant now) {
+        return history.releases().stream()
+                .filter(known -> known.text().equals(manifest.source().text())
+                        && ReleaseFiles.change(known).isEmpty())
+                .findFirst()
+                .map(known -> Release.of(manifest, known.files(), now))
+                .orElseGet(() -> Release.of(manifest, ReleaseFiles.of(manifest), now));
     }
 
     private void change(String name, UnaryOperator<History> change) {

@@ -4,6 +4,7 @@ package dev.muster.keeper.history;
 import dev.muster.keeper.manifest.Manifest;
 import java.time.Instant;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * A manifest together with the files of its program. Immutable. Part of the file of a {@link History}.
@@ -37,7 +38,7 @@ public record Release(
     public static Release of(Manifest manifest, Map<String, String> files, Instant now) {
         String text = manifest.source().text();
         return new Release(
-                manifest.release().orElseGet(() -> ReleaseFiles.digest(text + files)),
+                manifest.release().orElseGet(() -> ReleaseFiles.digest(text + new TreeMap<>(files))),
                 now.toEpochMilli(),
                 manifest.listing().map(Manifest.Listing::version).orElse(""),
                 text,

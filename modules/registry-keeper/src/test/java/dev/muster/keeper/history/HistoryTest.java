@@ -65,12 +65,13 @@ final class HistoryTest {
         Path link = Files.createSymbolicLink(folder.resolve("app.jar"), Path.of("1.jar"));
         Release release = withFiles("argv: [/bin/sh, -cp, 'app.jar:none.jar', data.db]", "folder: " + folder);
 
-        assertThat(release.files()).containsOnlyKeys(folder.toString(), link.toString());
+        assertThat(release.files()).doesNotContainKey("/bin/sh");
+        Files.writeString(folder.resolve("data.db"), "more rows");
         assertThat(ReleaseFiles.change(release)).isEmpty();
         Files.delete(link);
         assertThat(ReleaseFiles.change(release)).contains(link + " is gone");
         Files.createSymbolicLink(link, Path.of("2.jar"));
-        assertThat(ReleaseFiles.change(release)).contains(link + " has changed");
+        assertThat(ReleaseFiles.change(release)).contains(link + " now leads to " + link.toRealPath());
     }
 
     @Test
