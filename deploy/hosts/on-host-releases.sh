@@ -81,7 +81,7 @@ write_service_variables() {
     if [[ -e $tls/ca.pem ]]; then
       printf '%s\n' MUSTER_{CACERT,TLS_CA}="$tls/ca.pem" MUSTER_{,TLS_}CERT="$1/cert.pem" MUSTER_{,TLS_}KEY="$1/key.pem"
     fi
-  } | put 0644 "$1/environment" >/dev/null
+  } | put 0600 "$1/environment" >/dev/null
 }
 
 # Follows a change of the nodes. A service gets the new variables with its next process.
