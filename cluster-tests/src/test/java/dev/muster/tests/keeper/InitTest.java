@@ -10,10 +10,10 @@ import dev.muster.cli.InProcessCli;
 import dev.muster.client.Endpoint;
 import dev.muster.client.ServiceInstance;
 import dev.muster.testing.ClusterTest;
+import dev.muster.testing.ClusterTest.Tls;
 import dev.muster.testing.KeeperHost;
 import dev.muster.testing.Programs;
 import dev.muster.testing.TestCluster;
-import dev.muster.testing.ClusterTest.Tls;
 import dev.muster.tls.TlsFiles;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -66,7 +66,10 @@ final class InitTest {
         String manifest = muster("keeper", "init", "--", jar.toString()).out();
         assertThat(manifest).contains("/manage/health/readiness");
 
-        InProcessCli.Result applied = start("shop", manifest + """
+        InProcessCli.Result applied = start(
+                "shop",
+                manifest
+                        + """
                 environment:
                   JAVA_TOOL_OPTIONS: -XX:TieredStopAtLevel=1 -Xmx256m -Djava.io.tmpdir=%5$s
                   MUSTER_ENDPOINTS: %1$s
@@ -77,11 +80,11 @@ final class InitTest {
                   MUSTER_TLS_CERT: %3$s
                   MUSTER_TLS_KEY: %4$s
                 """.formatted(
-                        String.join(",", cluster.endpoints()),
-                        files.get("ca"),
-                        files.get("certificate"),
-                        files.get("key"),
-                        host.folder()));
+                                        String.join(",", cluster.endpoints()),
+                                        files.get("ca"),
+                                        files.get("certificate"),
+                                        files.get("key"),
+                                        host.folder()));
 
         assertThat(applied.err()).doesNotContain("loopback");
         assertThat(get("shop", "/api/order")).matches("1 \\d+");
@@ -150,8 +153,8 @@ final class InitTest {
 
     /** Calls the only instance at its listed address, which has to be one of this machine. */
     private String get(String service, String path) throws IOException, InterruptedException {
-        List<ServiceInstance> instances = await().until(
-                        () -> cluster.client().lookup(service).instances(), found -> !found.isEmpty());
+        List<ServiceInstance> instances =
+                await().until(() -> cluster.client().lookup(service).instances(), found -> !found.isEmpty());
         assertThat(instances).hasSize(1);
         Endpoint http = instances.get(0).endpoints().stream()
                 .filter(endpoint -> endpoint.name().equals("http"))
@@ -186,6 +189,7 @@ final class InitTest {
                         "MUSTER_CACERT", operator.authorities().toString(),
                         "MUSTER_CERT", operator.certificate().orElseThrow().toString(),
                         "MUSTER_KEY", operator.key().orElseThrow().toString()),
+                Integer.MAX_VALUE,
                 command.toArray(String[]::new));
         assertThat(result.exitCode()).as(result.err()).isEqualTo(command.contains("--dry-run") ? 10 : 0);
         return result;
