@@ -65,7 +65,8 @@ final class RollbackTest {
         host.start();
         awaitHistory("v1 current", "v2 withdrawn", "bad failed");
         assertThat(Files.readAllLines(journal())).hasSize(4).containsOnly("start v1");
-        assertThat(host.command("{'do': 'apply', 'dryRun': true}").getAsJsonArray("changes")).isEmpty();
+        assertThat(host.command("{'do': 'apply', 'dryRun': true}").getAsJsonArray("changes"))
+                .isEmpty();
         assertThat(problem(ROLLBACK)).contains("no earlier release");
     }
 

@@ -24,7 +24,9 @@ final class RollbackTarget {
         Predicate<String> isEverywhere = release -> hosts.stream().allMatch(host -> host.has(release));
         Predicate<String> isAccepted = release -> hosts.stream().allMatch(host -> host.accepts(release));
         return Stream.of(
-                        notes(hosts, Command.DEPLOY).map(ServiceState.Pending::former).filter(isAccepted),
+                        notes(hosts, Command.DEPLOY)
+                                .map(ServiceState.Pending::former)
+                                .filter(isAccepted),
                         notes(hosts, Command.ROLLBACK).map(ServiceState.Pending::target),
                         hosts.get(0).history().stream().filter(isAccepted.and(isEverywhere.negate())))
                 .flatMap(releases -> releases)
