@@ -7,6 +7,7 @@ import dev.muster.client.ServiceView;
 import dev.muster.host.DaemonThreads;
 import dev.muster.keeper.control.ControlSocket;
 import dev.muster.keeper.disk.LogGuard;
+import dev.muster.keeper.history.Histories;
 import dev.muster.keeper.incident.ArchiveBounds;
 import dev.muster.keeper.incident.IncidentArchive;
 import dev.muster.keeper.incident.IncidentJournal;
@@ -17,6 +18,8 @@ import dev.muster.keeper.process.Launcher;
 import dev.muster.keeper.process.Processes;
 import dev.muster.keeper.process.Signals;
 import dev.muster.keeper.registration.Confirmation;
+import dev.muster.keeper.registration.HostAddress;
+import dev.muster.keeper.registration.MaintenanceLookup;
 import dev.muster.keeper.registration.UnitRegistrations;
 import dev.muster.keeper.rollout.HostUnits;
 import dev.muster.keeper.rollout.Operations;
@@ -73,6 +76,8 @@ final class Keeper implements AutoCloseable {
     private final HostUnits units;
     private final KeeperRegistration ownRegistration;
     private final Operations operations;
+    private final Histories histories;
+    private final HistoryRecorder recorder;
     private final FileChannel lock;
     private final LogRotation logs;
     private final IncidentJournal journal;
@@ -97,7 +102,11 @@ final class Keeper implements AutoCloseable {
         registry = client == null ? null : new RegistryWatch(client.cluster());
         registrations = client == null
                 ? null
-                : new UnitRegistrations(client, KeeperRegistration.key(config.host()), new RegistrationListener());
+                : new UnitRegistrations(
+                        client,
+                        KeeperRegistration.key(config.host()),
+                        new HostAddress(config.endpoints()),
+                        new RegistrationListener());
         KeeperContext context = context(config, guard);
 
         KeeperContext.RegistryAccess access = registryAccess(registrations, client);
@@ -106,6 +115,8 @@ final class Keeper implements AutoCloseable {
         units = new HostUnits(context, access, config.host());
         Startup startup = new Startup(config.manifests(), config.host(), units, context);
         operations = new Operations(units, startup, this::leaveRegistry);
+        histories = new Histories(config.data().resolve("history"));
+        recorder = new HistoryRecorder(units, operations, histories);
         CompletableFuture.runAsync(
                         () -> {
                             ownRegistration.update(startup.files());
@@ -114,7 +125,14 @@ final class Keeper implements AutoCloseable {
                         loop)
                 .join();
         ControlCommands commands = new ControlCommands(
-                config, units, operations, context, registry == null ? () -> "" : registry::problem);
+                config,
+                units,
+                operations,
+                histories,
+                recorder,
+                context,
+                registry == null ? () -> "" : registry::problem,
+                new MaintenanceLookup(Optional.ofNullable(client)));
         control = new ControlSocket(config.data().resolve("control"), commands::execute);
         var unused = loop.scheduleWithFixedDelay(this::tick, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
     }
@@ -172,6 +190,7 @@ final class Keeper implements AutoCloseable {
         control.close();
         endLoop();
         units.close();
+        histories.close();
         workers.shutdown();
         prober.close();
         logs.close();
@@ -205,6 +224,7 @@ final class Keeper implements AutoCloseable {
         try {
             units.tick();
             operations.tick(clock.instant());
+            recorder.tick(clock.instant());
             ownRegistration.update(units.all().stream().map(Unit::manifest).toList());
         } catch (RuntimeException e) {
             LOG.error("cannot process the units; please report this", e);

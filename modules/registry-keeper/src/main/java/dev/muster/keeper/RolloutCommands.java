@@ -8,12 +8,15 @@ import static dev.muster.keeper.control.Messages.requiredText;
 import static dev.muster.keeper.control.Messages.waitFor;
 
 import com.google.gson.Gson;
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import dev.muster.config.FileProblem;
 import dev.muster.config.TokenFile;
 import dev.muster.config.node.Settings;
 import dev.muster.keeper.convert.KeyExposure;
 import dev.muster.keeper.manifest.EnvironmentFile;
+import dev.muster.keeper.manifest.LoopbackAdvice;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.ManifestAdvice;
 import dev.muster.keeper.manifest.Manifests;
@@ -33,9 +36,12 @@ import dev.muster.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -76,8 +82,38 @@ final class RolloutCommands {
                     problems,
                     flag(request, "prune") ? Plan.Removal.ALL : Plan.Removal.SURPLUS_COPIES);
             exposure.ifPresent(warning -> answer.addProperty(EXPOSURE, warning));
+            if (answer.has("remarks")) {
+                addProgramRemarks(answer, defined.units(), flag(request, "dryRun"));
+            }
             return answer;
         });
+    }
+
+    /** After a real deployment, the sockets show where a program listens. */
+    private void addProgramRemarks(JsonObject plan, List<Manifest> defined, boolean isDryRun) {
+        Set<String> kept = defined.stream().map(Manifest::unit).collect(Collectors.toCollection(HashSet::new));
+        plan.getAsJsonArray("changes").asList().stream()
+                .map(JsonElement::getAsJsonObject)
+                .filter(change -> !change.get("action").getAsString().equals(lowerCase(PlannedChange.Verb.UPDATE)))
+                .forEach(change -> kept.remove(change.get("unit").getAsString()));
+        JsonArray remarks = plan.getAsJsonArray("remarks");
+        onLoop(() -> new RunningPrograms(units.all())).changedFiles(kept).forEach(remarks::add);
+        if (isDryRun) {
+            defined.stream()
+                    .flatMap(manifest -> LoopbackAdvice.about(manifest).stream())
+                    .distinct()
+                    .forEach(remarks::add);
+        }
+    }
+
+    /** Completes the answer of {@link #progress}. */
+    JsonObject withLoopbackWarnings(JsonObject progress) {
+        if (progress.get("state").getAsString().equals(lowerCase(Rollout.State.DONE))) {
+            onLoop(() -> new RunningPrograms(units.all()))
+                    .loopbackWarnings()
+                    .forEach(progress.getAsJsonArray("warnings")::add);
+        }
+        return progress;
     }
 
     /** The warning if some of these units could read a secret of this keeper or of a node. */
@@ -125,8 +161,13 @@ final class RolloutCommands {
     }
 
     private Manifests read() {
+        return read(Map.of());
+    }
+
+    /** Reads the manifests as if some had these texts. */
+    Manifests read(Map<String, String> texts) {
         try {
-            return Manifests.read(config.manifests(), config.host(), config.defaultUser());
+            return Manifests.readWith(texts, config.manifests(), config.host(), config.defaultUser());
         } catch (IOException e) {
             throw new IllegalArgumentException(
                     config.manifests() + ": " + FileProblem.reason(e)
@@ -136,7 +177,7 @@ final class RolloutCommands {
     }
 
     /** Adds the problems that would otherwise show only when the old process is gone. */
-    private static List<Target> targets(List<Manifest> manifests, boolean isAlwaysReplaced, List<String> problems) {
+    static List<Target> targets(List<Manifest> manifests, boolean isAlwaysReplaced, List<String> problems) {
         List<Target> targets = new ArrayList<>();
         for (Manifest manifest : manifests) {
             String place = " [" + manifest.name() + ".yaml]";
@@ -156,6 +197,16 @@ final class RolloutCommands {
 
     private JsonObject begin(
             JsonObject request, Manifests defined, List<Target> targets, List<String> problems, Plan.Removal removal) {
+        return begin(request, defined, problems, () -> Plan.of(units, targets, defined, removal), () -> {});
+    }
+
+    /** {@code planner} runs on the event loop. So does {@code preparation}, just before a rollout begins; it may refuse that. */
+    JsonObject begin(
+            JsonObject request,
+            Manifests defined,
+            List<String> problems,
+            Supplier<Plan> planner,
+            Runnable preparation) {
         JsonObject answer = new JsonObject();
         if (!problems.isEmpty()) {
             answer.add(
@@ -165,7 +216,7 @@ final class RolloutCommands {
             return answer;
         }
         return onLoop(() -> busy(request).orElseGet(() -> {
-            Plan plan = Plan.of(units, targets, defined, removal);
+            Plan plan = planner.get();
             List<PlannedChange> changes = plan.changes().stream()
                     .filter(change -> change.verb() != PlannedChange.Verb.KEEP)
                     .toList();
@@ -183,6 +234,7 @@ final class RolloutCommands {
                             .distinct()
                             .toList()));
             if (!flag(request, "dryRun")) {
+                preparation.run();
                 answer.addProperty(
                         "rollout",
                         operations.add(new Rollout(
@@ -213,7 +265,7 @@ final class RolloutCommands {
     }
 
     /** The answer with which the client has to ask again. */
-    private Optional<JsonObject> busy(JsonObject request) {
+    Optional<JsonObject> busy(JsonObject request) {
         operations.checkMayStart();
         if (!operations.isBusy()) {
             return Optional.empty();

@@ -5,9 +5,12 @@ import com.google.gson.JsonObject;
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
+import dev.muster.cli.manifest.Programs;
+import dev.muster.cli.output.Format;
 import dev.muster.cli.output.IncidentView;
 import dev.muster.cli.output.JsonFields;
 import dev.muster.cli.output.Output;
+import dev.muster.cli.output.ReleaseView;
 import dev.muster.cli.output.TerminalText;
 import dev.muster.cli.output.UnitView;
 import dev.muster.cli.process.ExternalProgram;
@@ -39,6 +42,7 @@ import picocli.CommandLine.Unmatched;
         subcommands = {KeeperCommand.Run.class, KeeperCommand.Validate.class})
 public final class KeeperCommand {
     private static final String UNIT_HELP = "The unit, or a manifest with copies: then each copy in turn.";
+    private static final String MANIFEST_HELP = "The name of its manifest, which includes all copies.";
     private static final String DRY_RUN_HELP = "Prints the changes and makes none. Ends with 10 if there are some.";
     private static final String FORCE_HELP =
             "Stops old processes even if the registry or a proxy does not confirm the switch. Calls may fail.";
@@ -62,12 +66,50 @@ public final class KeeperCommand {
         this.context = context;
     }
 
+    @Command(
+            name = "init",
+            header = "Prints a manifest for a jar, a directory for Node.js, or a command.",
+            description = {
+                "Recognizes Spring Boot and Actuator without running the jar. Any other program gets its port in the "
+                        + "variable PORT, and for '$PORT' in an argument. A command runs in the current directory. "
+                        + "Needs no keeper.",
+                "Example: muster keeper init orders.jar > orders.yaml",
+                "Example: muster keeper init --name reports -- gunicorn --bind '0.0.0.0:$PORT' app:app"
+            })
+    int init(
+            @Option(
+                            names = "--name",
+                            paramLabel = "SERVICE",
+                            description = "The name of the service. Default: that of the application or its file")
+                    @Nullable
+                    String name,
+            @Parameters(
+                            arity = "1..*",
+                            paramLabel = "PROGRAM",
+                            description = "The jar, directory or program, and its arguments. Write -- before options.")
+                    List<String> words) {
+        Programs programs = new Programs(
+                Path.of("").toAbsolutePath(),
+                context.environment().getOrDefault("PATH", ""),
+                warning -> context.console().printMessage("warning: " + warning));
+        context.console()
+                .data(programs.draft(words, Optional.ofNullable(name), context.namespaceOption())
+                        .text());
+        return ExitCode.OK.number();
+    }
+
     @Command(name = "ps", header = "Lists the units and their state.")
     int ps() {
-        JsonObject answer = socket().ps();
-        List<JsonObject> units = UnitView.units(answer);
         Output output = context.output();
-        output.list(output.isTable() ? UnitView.withMemory() : UnitView.COLUMNS, units, () -> answer);
+        boolean isForPerson = output.isTableOnTerminal();
+        JsonObject answer = isForPerson || context.settings().format() == Format.JSON
+                ? socket().psWithMaintenance()
+                : socket().ps();
+        List<JsonObject> units = UnitView.units(answer);
+        output.list(
+                isForPerson ? UnitView.forTerminal() : output.isTable() ? UnitView.withMemory() : UnitView.COLUMNS,
+                units,
+                () -> answer);
         units.stream().flatMap(UnitView::remarks).map(TerminalText::line).forEach(output::printMessage);
         if (units.isEmpty()) {
             output.printMessage(
@@ -112,8 +154,47 @@ public final class KeeperCommand {
     }
 
     @Command(
+            name = "history",
+            header = "Lists the releases of a manifest on this host, the newest first.",
+            description = "A release is a manifest with the files of its program. The one in force is 'current', "
+                    + "'unready', 'stopped', or 'partial' if only some copies have it. The others are 'earlier', "
+                    + "'withdrawn' by a rollback, or 'failed'.")
+    int history(
+            @Parameters(paramLabel = "UNIT", description = MANIFEST_HELP) String unit,
+            @Option(names = "--wait", description = "First waits for the end of a running deployment.") boolean wait) {
+        JsonObject request = newRequest("history", unit);
+        request.addProperty("wait", wait);
+        ReleaseView.print(unit, new RolloutClient(context, socket()).submit(request), context.output());
+        return ExitCode.OK.number();
+    }
+
+    @Command(
+            name = "rollback",
+            header = "Returns a unit to its previous release.",
+            description = "Puts the former manifest back into its file, and deploys it like 'replace', but without "
+                    + "'before'. Chooses the newest 'earlier' release of 'history', so a second rollback goes further "
+                    + "back. Changes nothing if the files of that release are gone or changed.")
+    int rollback(
+            @Parameters(paramLabel = "UNIT", description = MANIFEST_HELP) String unit,
+            @Option(
+                            names = "--to",
+                            paramLabel = "RELEASE",
+                            description = "Another release that has served on this host, also a withdrawn one.")
+                    @Nullable
+                    String release,
+            // With this option, hosts.sh takes back the first deployment of a service.
+            @Option(names = "--remove", hidden = true) boolean remove,
+            @Option(names = "--dry-run", description = DRY_RUN_HELP) boolean dryRun,
+            @Option(names = "--force", description = FORCE_HELP) boolean force) {
+        JsonObject request = newRequest("rollback", unit);
+        Optional.ofNullable(release).ifPresent(id -> request.addProperty("to", id));
+        request.addProperty("remove", remove);
+        return rollOut(request, dryRun, force);
+    }
+
+    @Command(
             name = "cancel",
-            header = "Ends a running 'apply' or 'replace'.",
+            header = "Ends a running 'apply', 'replace' or 'rollback'.",
             description = "The present unit returns to its former manifest, unless its new process has taken over. "
                     + "Returns at once.")
     int cancel() {

@@ -8,11 +8,14 @@ import dev.muster.cli.FakeMuster;
 import dev.muster.cli.Shell;
 import dev.muster.cli.Shell.Run;
 import dev.muster.cli.heap.SampleDump;
+import dev.muster.cli.output.Console;
 import dev.muster.client.LookupResult;
 import dev.muster.client.MusterException;
 import dev.muster.client.ServiceInstance;
 import dev.muster.support.Child;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -86,6 +89,22 @@ final class KeeperCommandTest {
     }
 
     @Test
+    void onlyATerminalShowsVersionPortAndMaintenance() {
+        answer = UNITS.replace("\"ports\"", "\"version\":\"1.4\",\"maintenance\":\"yes\",\"ports\"");
+        StringWriter screen = new StringWriter();
+        Console terminal = new Console(
+                new PrintWriter(screen), new PrintWriter(new StringWriter()), question -> Optional.empty(), true);
+
+        shell.run(terminal, "keeper", "ps", "--data", folder.toString());
+
+        assertThat(screen.toString()).containsPattern("VERSION +PORT +MAINTENANCE +NOTE\n.* 1.4 +22000 +yes\n");
+        assertThat(orders).singleElement().asString().contains("\"maintenance\":true");
+        assertThat(run("keeper", "ps").data()).doesNotContain("VERSION", "PORT", "MAINTENANCE");
+        assertThat(run("keeper", "ps", "-w", "wide").data()).doesNotContain("VERSION", "PORT", "MAINTENANCE");
+        assertThat(run("keeper", "ps", "-w", "simple").data()).doesNotContain("1.4", "22000");
+    }
+
+    @Test
     void unitsAreListed() {
         answer = UNITS;
         assertThat(run("keeper", "ps").data()).isEqualTo("""
@@ -119,6 +138,25 @@ final class KeeperCommandTest {
         }
         run("keeper", "pause", "orders", "--for", "1h30m");
         assertThat(orders).contains("{\"do\":\"pause\",\"unit\":\"orders\",\"millis\":5400000}");
+    }
+
+    @Test
+    void historyBeginsWithTheColumnsThatHostsShReads() {
+        answers.add("{\"busy\":true,\"state\":\"running\"}");
+        answer = """
+                {"releases":[{"release":"0a1b2c3d","state":"current","atMillis":5000,"version":"2","cause":""}]}""";
+
+        assertThat(run("keeper", "history", "orders", "--wait", "-w", "simple").data())
+                .startsWith("0a1b2c3d\tcurrent\t1970-01-01T00:00:05Z\t2");
+    }
+
+    @Test
+    void rollbackThatWaitsForItsFormerRunAsksForTheSameRelease() {
+        answers.add("{\"busy\":true,\"state\":\"running\",\"to\":\"0a1b2c3d\"}");
+        answer = "{\"changes\":[],\"release\":\"0a1b2c3d\"}";
+
+        assertThat(run("keeper", "rollback", "orders").messages()).contains("the target is release 0a1b2c3d");
+        assertThat(orders).extracting(order -> order.contains("0a1b2c3d")).containsExactly(false, true);
     }
 
     @Test

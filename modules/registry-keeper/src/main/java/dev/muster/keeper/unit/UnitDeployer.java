@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -67,6 +68,11 @@ public final class UnitDeployer {
         return !machine.serving().variables().orElse(digest).equals(digest);
     }
 
+    /** The stamps of the files with which the serving process has started; empty if none runs, or if they are unknown. */
+    public Map<String, String> programFiles() {
+        return machine.serving().programFiles();
+    }
+
     /** Whether the last process was started from a manifest that a takeover has dropped. */
     public boolean hasDroppedManifest() {
         return machine.serving().variables().equals(Optional.of(ProcessRecord.OF_ANOTHER_FILE));
@@ -87,6 +93,11 @@ public final class UnitDeployer {
         deployments.load(manifest);
         routes.refresh();
         act.run();
+    }
+
+    /** Lets a manifest start without its command {@code before}. Call it before {@link #load}. */
+    public void skipBefore(Manifest manifest) {
+        deployments.skipBefore(manifest);
     }
 
     /** Keeps a manifest out of force until its deployment has succeeded, also for the next keeper. */
