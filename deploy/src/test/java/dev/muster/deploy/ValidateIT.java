@@ -68,6 +68,8 @@ final class ValidateIT {
         }
         for (Path example : examples) {
             String text = Files.readString(example)
+                    // The name of this machine may be a loopback address, of which validate rightly warns.
+                    .replace("${host}", "192.0.2.1")
                     .replaceAll("(?m)^folder: .*", "folder: " + folder)
                     .replaceAll("/[\\w/.]*bin/[\\w.]+", "/bin/sh")
                     .replace("/var/lib/muster-nginx", folder.toString())
