@@ -39,6 +39,7 @@
     <module>common/registry-bridges</module>
     <module>common/registry-config</module>
     <module>common/registry-files</module>
+    <module>common/registry-heap</module>
     <module>common/registry-host</module>
     <module>common/registry-memory</module>
     <module>common/registry-tls</module>
@@ -267,6 +268,11 @@
       <dependency>
         <groupId>dev.muster</groupId>
         <artifactId>registry-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.muster</groupId>
+        <artifactId>registry-heap</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -31,6 +31,10 @@
     </dependency>
     <dependency>
       <groupId>dev.muster</groupId>
+      <artifactId>registry-heap</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.muster</groupId>
       <artifactId>registry-host</artifactId>
     </dependency>
     <dependency>

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 enum Area {
     COMPATIBILITY("compatibility|tests/upgrade"),
     SIMULATION("testing/simulation"),
-    KEEPER("registry-keeper|registry-host|tests/keeper"),
+    KEEPER("registry-keeper|registry-heap|registry-host|tests/keeper"),
     STORAGE("registry-backup|registry-files|tests/storage"),
     BRIDGES("registry-bridges|tests/bridges|tests/originals"),
     CLIENTS("registry-client|integrations|examples|tests/lease|tests/languages"),

@@ -7,7 +7,7 @@ import dev.muster.cli.FakeCluster;
 import dev.muster.cli.FakeMuster;
 import dev.muster.cli.Shell;
 import dev.muster.cli.Shell.Run;
-import dev.muster.cli.heap.SampleDump;
+import dev.muster.support.SampleDump;
 import dev.muster.cli.output.Console;
 import dev.muster.client.LookupResult;
 import dev.muster.client.MusterException;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.heap;
+package dev.muster.heap;
 
 import java.util.List;
 import java.util.Locale;

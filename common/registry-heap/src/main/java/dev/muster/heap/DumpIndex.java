@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.heap;
+package dev.muster.heap;
 
-import dev.muster.cli.heap.HprofReader.ClassDump;
-import dev.muster.cli.heap.HprofReader.Field;
-import dev.muster.cli.heap.HprofReader.Header;
-import dev.muster.cli.heap.HprofReader.StackPosition;
+import dev.muster.heap.HprofReader.ClassDump;
+import dev.muster.heap.HprofReader.Field;
+import dev.muster.heap.HprofReader.Header;
+import dev.muster.heap.HprofReader.StackPosition;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;

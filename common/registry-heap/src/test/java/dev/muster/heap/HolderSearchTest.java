@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.heap;
+package dev.muster.heap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.muster.support.Child;
 import dev.muster.support.Jvm;
+import dev.muster.support.SampleDump;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.heap;
+package dev.muster.heap;
 
-import dev.muster.cli.heap.HprofReader.Header;
+import dev.muster.heap.HprofReader.Header;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.heap;
+package dev.muster.heap;
 
+import dev.muster.support.SampleDump;
 import dev.muster.support.fuzz.Fuzz;
 import dev.muster.support.fuzz.FuzzTarget;
 import dev.muster.support.fuzz.Parser;
