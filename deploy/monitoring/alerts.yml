@@ -266,6 +266,39 @@ groups:
             'muster events ls --type keeper-lost' names the host. Its processes may still run, but they are not listed, and nothing
             restarts them. Start the keeper there. If the host was removed, silence this alert for a week.
 
+      # One replacement may have given a heap the size that it needs.
+      - alert: MusterUnitLeaks
+        expr: >-
+          max by (job) (muster_unit_incidents{kind="memory_replacement"} >= 2 or muster_unit_incidents{kind="memory_unhealed"} > 0)
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          manual: docs/operating/keeper-memory.md#find-a-leak
+          summary: "{{ $labels.job }} has units that keep running short of memory, or that their keeper cannot replace."
+          description: >-
+            The overview of the console names each unit, and the field that holds the memory. On the host, see 'muster keeper incidents'.
+
+      - alert: MusterUnitCrashLoop
+        expr: >-
+          max by (job) (muster_unit_incidents{kind="crash_loop"} >= 3 or muster_unit_incidents{kind="gave_up"} > 0)
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          manual: docs/operating/keeper.md#incidents
+          summary: "{{ $labels.job }} has had units that exit again and again within the last hour."
+          description: >-
+            The overview of the console names each unit. On the host, 'muster keeper logs UNIT' shows the cause.
+
+      - alert: MusterDeploymentFailed
+        expr: max by (job) (muster_unit_incidents{kind="failed_deployment"}) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          manual: docs/operating/keeper.md#incidents
+          summary: "{{ $labels.job }} has had {{ $value }} failed deployments within the last hour."
+          description: >-
+            The units keep their former version. The overview of the console names each unit, and its page has the cause.
+
       - alert: MusterSiteNotCurrent
         expr: max by (job, site, state) (muster_site_state{state!="current"}) > 0
         for: 2m

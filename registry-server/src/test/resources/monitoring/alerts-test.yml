@@ -154,6 +154,28 @@ tests:
                 'muster events ls --type keeper-lost' names the host. Its processes may still run, but they are not listed, and
                 nothing restarts them. Start the keeper there. If the host was removed, silence this alert for a week.
 
+  - name: single incidents of units, and then repeated ones
+    interval: 1m
+    input_series:
+      - {series: 'muster_unit_incidents{job="m", instance="a", kind="memory_replacement"}', values: '1x9 2x9 0x9'}
+      - {series: 'muster_unit_incidents{job="m", instance="a", kind="crash_loop"}', values: '2x9 3x9 0x9'}
+      - {series: 'muster_unit_incidents{job="m", instance="a", kind="failed_deployment"}', values: '0x9 1x9 0x9'}
+      - {series: 'muster_unit_incidents{job="m", instance="a", kind="memory_unhealed"}', values: '0x19 1x9'}
+      - {series: 'muster_unit_incidents{job="m", instance="a", kind="gave_up"}', values: '0x19 1x9'}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="MusterUnitLeaks"}', value: 1}
+          - {labels: '{alertname="MusterUnitCrashLoop"}', value: 1}
+          - {labels: '{alertname="MusterDeploymentFailed"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="MusterUnitLeaks"}', value: 1}
+          - {labels: '{alertname="MusterUnitCrashLoop"}', value: 1}
+
   - name: backups that are not daily
     interval: 5m
     input_series:

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.testing;
 
+import dev.muster.support.Jvm;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.support.Child;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * }</pre>
  */
 public final class KeeperHost implements BeforeEachCallback, AfterEachCallback {
+    private static final String MAIN = "dev.muster.keeper.Main";
     private static final int TAIL_LINES = 40;
     private static final Pattern PID = Pattern.compile("\"pid\":([0-9]+)");
 
@@ -83,6 +85,22 @@ public final class KeeperHost implements BeforeEachCallback, AfterEachCallback {
         return keeper(Release.current(), cluster, flags);
     }
 
+    /** Starts a keeper whose analysis of heap dumps also works under root, where it runs as a user that may not reach the build. */
+    public Child keeperWithReadableAnalysis(TestCluster cluster, String... flags)
+            throws IOException, InterruptedException, ClassNotFoundException {
+        String copies = Jvm.copyForAllUsers(
+                folder,
+                Class.forName(MAIN),
+                Class.forName("dev.muster.heap.Holder"),
+                Class.forName("com.google.gson.Gson"));
+        List<String> command = new ArrayList<>(List.of(
+                Jvm.JAVA, "-XX:TieredStopAtLevel=1", "-cp", copies + ":" + System.getProperty("java.class.path"), MAIN));
+        command.addAll(arguments(List.of(cluster.endpoints()), flags));
+        Child keeper = Child.of(command).noInput().start(folder.resolve("keeper.log"));
+        keepers.add(keeper);
+        return keeper;
+    }
+
     /** Starts a keeper of this release. */
     public Child keeper(Release release, TestCluster cluster, String... flags) {
         return keeper(release, List.of(cluster.endpoints()), flags);
@@ -90,10 +108,7 @@ public final class KeeperHost implements BeforeEachCallback, AfterEachCallback {
 
     /** Starts a keeper of this release with these endpoints. */
     public Child keeper(Release release, List<String> endpoints, String... flags) {
-        List<String> arguments = new ArrayList<>(List.of(
-                "run", "--manifests=" + manifests(), "--data=" + data(), "--endpoints=" + String.join(",", endpoints)));
-        arguments.addAll(List.of(flags));
-        Child keeper = release.start(folder, "keeper", "dev.muster.keeper.Main", arguments);
+        Child keeper = release.start(folder, "keeper", MAIN, arguments(endpoints, flags));
         keepers.add(keeper);
         return keeper;
     }
@@ -179,5 +194,12 @@ public final class KeeperHost implements BeforeEachCallback, AfterEachCallback {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private List<String> arguments(List<String> endpoints, String... flags) {
+        List<String> arguments = new ArrayList<>(List.of(
+                "run", "--manifests=" + manifests(), "--data=" + data(), "--endpoints=" + String.join(",", endpoints)));
+        arguments.addAll(List.of(flags));
+        return arguments;
     }
 }

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.quickstart;
 
+import dev.muster.reserved.IncidentFields;
+import dev.muster.reserved.IncidentType;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import dev.muster.client.EventQuery;
 import dev.muster.client.EventStream;
 import dev.muster.client.EventType;
@@ -16,6 +20,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class DemoSteps {
     private static final String SERVICE = "demo";
     private static final String HEALED = "memory_error_with_restart_after";
+
+    /** Without room for a heap dump, no analysis follows. */
+    private static final int ANALYSIS_SECONDS = 20;
 
     private final MusterClient client;
     private final DemoCaller caller;
@@ -48,11 +55,17 @@ final class DemoSteps {
         Identity before = call("/leak");
         System.out.printf("  process %d leaks, with a heap of %d MiB%n", before.process(), before.heapMebibytes());
         AtomicBoolean healed = new AtomicBoolean();
+        CompletableFuture<String> diagnosis = new CompletableFuture<>();
         EventStream reports = client.events().tail(incidents, event -> {
-            if (event.kind().startsWith("memory_error")) {
-                System.out.println("  event log: " + event.cause());
-                healed.compareAndSet(false, event.kind().equals(HEALED));
+            Map<String, String> fields = IncidentFields.parse(event.cause());
+            if (event.kind().equals(IncidentType.MEMORY_ERROR_WITH_RESTART_BEFORE.eventKind())) {
+                System.out.println(Boolean.parseBoolean(fields.get("early"))
+                        ? "  the keeper sees that the heap is about to fill up, and starts a second process"
+                        : "  the keeper sees that the heap is full, and starts a second process");
+            } else if (event.kind().equals(IncidentType.MEMORY_DIAGNOSED.eventKind())) {
+                diagnosis.complete(fields.getOrDefault("holder", ""));
             }
+            healed.compareAndSet(false, event.kind().equals(HEALED));
         });
         try (reports) {
             Identity after = caller.callUntil(
@@ -62,6 +75,10 @@ final class DemoSteps {
             System.out.printf(
                     "  process %d has taken over with %d MiB; %s%n",
                     after.process(), after.heapMebibytes(), caller.summary());
+            String holder = diagnosis.completeOnTimeout("", ANALYSIS_SECONDS, TimeUnit.SECONDS).join();
+            System.out.println(holder.isEmpty()
+                    ? "  'muster keeper incidents' leads to the field that leaks"
+                    : "  the keeper has found the field that leaks: " + holder);
         }
     }
 

@@ -15,8 +15,9 @@ public record IncidentCause(String text, Optional<String> incident) {
     /** By this mark a keeper recognises its events: time, id, and position in the journal. */
     private static final Pattern MARK = Pattern.compile(" \\[\\S+Z (\\S+) \\S+#\\d+]$");
 
-    /** Separates the text from the keeper's mark. */
-    public static IncidentCause parse(String cause) {
+    /** Separates the text from the {@link IncidentFields} and the keeper's mark. */
+    public static IncidentCause parse(String whole) {
+        String cause = IncidentFields.removeFrom(whole);
         Matcher mark = MARK.matcher(cause);
         return mark.find()
                 ? new IncidentCause(cause.substring(0, mark.start()), Optional.of(mark.group(1)))

@@ -25,13 +25,13 @@ public enum IncidentType {
     CRASH_LOOP_BACKOFF,
     /** The restart budget is used up. The keeper retries at long intervals from now on. */
     GAVE_UP,
-    /** A JVM ran out of memory, and the keeper is about to replace it. One AFTER or INTERRUPTED incident follows. */
+    /** A process has run out of memory or is about to, and the keeper replaces it. One AFTER or INTERRUPTED incident follows. */
     MEMORY_ERROR_WITH_RESTART_BEFORE,
     /** The outcome of the replacement. */
     MEMORY_ERROR_WITH_RESTART_AFTER,
-    /** A JVM ran out of memory and is not replaced. The text contains the reason. */
+    /** A process has run out of memory or is about to, and is not replaced. The text contains the reason. */
     MEMORY_ERROR_WITHOUT_RESTART,
-    /** The bundle of such a JVM is saved. The text names the largest classes. */
+    /** What the bundle of a memory error shows: the largest classes, or the holder in its heap dump. */
     MEMORY_DIAGNOSED,
     /** A proxy's check rejected new routes. The previous routes stay in effect. */
     ROUTES_KEPT_BACK,

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.tests.console;
 
+import dev.muster.reserved.IncidentFields;
+import dev.muster.reserved.IncidentType;
+import dev.muster.client.InstanceKey;
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -51,6 +55,29 @@ final class ConsoleTest {
 
     @RegisterExtension
     final KeeperHost host = new KeeperHost();
+
+    @Test
+    void incidentOfAUnitIsOneItemWhoseNamesStayText(TestCluster cluster) throws IOException {
+        String markup = "<img src=x onerror=alert(1)>";
+        report(cluster, IncidentType.MEMORY_ERROR_WITH_RESTART_BEFORE, Map.of("kind", "HEAP", "early", "true", "size", "67108864", "course", "60:20,0:80"));
+        report(cluster, IncidentType.MEMORY_ERROR_WITH_RESTART_AFTER, Map.of("outcome", "replaced"));
+        report(cluster, IncidentType.MEMORY_DIAGNOSED, Map.of("heap", "4096", "held", "2048", "holder", markup, "path", "50,1," + markup + ",Map,1;0,0,,"));
+        Browser browser = BROWSER.open(cluster.node(1), "services/default/leaky");
+
+        browser.awaitText("Was about to fill its heap of 64.0 MiB, and was replaced.");
+        browser.click("leaky-1");
+
+        browser.awaitTexts(".incident .holder", markup + " holds 50% of the heap (2.0 KiB).");
+        browser.awaitTexts(".path .name", markup + ": Map", "…");
+        browser.awaitTexts(".course .hint span", "20%, 1 min earlier", "80% at the incident");
+        assertThat(browser.texts(".incident img")).isEmpty();
+        assertThat(Barriers.of(browser)).isEmpty();
+    }
+
+    private static void report(TestCluster cluster, IncidentType type, Map<String, String> fields) {
+        String text = "leaky-1: a text" + IncidentFields.format(fields) + " [2027-01-01T00:00:00Z leaky-1.m1 ab#1]";
+        cluster.client().events().append(type.eventKind(), text, Optional.of(InstanceKey.of("leaky", "a")));
+    }
 
     @Test
     @Tag("system")

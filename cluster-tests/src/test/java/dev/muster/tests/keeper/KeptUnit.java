@@ -85,10 +85,10 @@ record KeptUnit(KeeperHost host, String name) {
                 .toList();
     }
 
-    /** Returns the incidents about memory errors, and all interruptions. */
+    /** Returns the incidents about memory errors without their diagnoses, and all interruptions. */
     List<Incident> memoryIncidents() {
         return incidents().stream()
-                .filter(each -> each.type().startsWith("MEMORY_") || typeOf(each) == IncidentType.INTERRUPTED)
+                .filter(each -> each.type().startsWith("MEMORY_ERROR") || typeOf(each) == IncidentType.INTERRUPTED)
                 .toList();
     }
 

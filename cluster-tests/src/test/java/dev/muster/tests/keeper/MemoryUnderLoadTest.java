@@ -177,7 +177,7 @@ final class MemoryUnderLoadTest {
     private List<RegistryEvent> memoryErrors(MusterClient client) {
         return client.events()
                 .list(EventQuery.all().types(EventType.CLIENT).service(service))
-                .filter(event -> event.kind().startsWith("memory_"))
+                .filter(event -> event.kind().startsWith("memory_error"))
                 .toList();
     }
 

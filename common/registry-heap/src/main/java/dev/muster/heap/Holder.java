@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * of a collection count as that collection, so paths look like the source code. Not thread-safe.
  */
 public final class Holder {
+    static final String NO_STRONG_PATH = "no strong path (soft or weak references, garbage, data of the JVM)";
+
     private static final int MAX_DEPTH = 64;
     private static final Step DEEPER = new Step("deeper objects", "");
     private static final Pattern COLLECTION = Pattern.compile(
@@ -73,6 +75,13 @@ public final class Holder {
                 .sorted(Comparator.comparingLong(Holder::bytes).reversed())
                 .flatMap(child -> Stream.concat(Stream.of(child), child.descendants(minBytes).stream()))
                 .toList();
+    }
+
+    /** The largest holder directly below this one, if it has at least this size. Garbage is no holder. */
+    Optional<Holder> largestChild(long minBytes) {
+        return children.values().stream()
+                .filter(child -> child.bytes >= minBytes && !child.reference().equals(NO_STRONG_PATH))
+                .max(Comparator.comparingLong(Holder::bytes));
     }
 
     /** Counts an object to which one of this holder refers, and returns its holder. */

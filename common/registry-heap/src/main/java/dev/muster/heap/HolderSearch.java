@@ -65,7 +65,7 @@ public final class HolderSearch {
         for (int object = reached.nextClearBit(0);
                 object < graph.objects();
                 object = reached.nextClearBit(object + 1)) {
-            heap.add("no strong path (soft or weak references, garbage, data of the JVM)", "", graph.bytes(object));
+            heap.add(Holder.NO_STRONG_PATH, "", graph.bytes(object));
         }
         return heap;
     }

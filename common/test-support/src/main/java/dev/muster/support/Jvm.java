@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.support;
 
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
 import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.nio.file.Path;
@@ -30,6 +34,19 @@ public final class Jvm {
                         List.of(arguments))
                 .flatMap(List::stream)
                 .toList();
+    }
+
+    /** Copies the jars or directories of these classes into a directory, lets all users read them, and returns their class path. */
+    public static String copyForAllUsers(Path directory, Class<?>... types) throws IOException, InterruptedException {
+        Path copies = Files.createTempDirectory(directory, "classes");
+        List<String> entries = new ArrayList<>();
+        for (Class<?> type : types) {
+            entries.add(copies.resolve(type.getName()).toString());
+            Child.of("cp", "-R", classPathOf(type), entries.get(entries.size() - 1)).runOrFail();
+        }
+        Child.of("chmod", "-R", "a+rX", copies.toString()).runOrFail();
+        Child.of("chmod", "a+x", directory.toString()).runOrFail();
+        return String.join(File.pathSeparator, entries);
     }
 
     /** Returns the folder or jar that contains a class. */

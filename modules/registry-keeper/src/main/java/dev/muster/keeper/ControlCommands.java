@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper;
 
+import dev.muster.keeper.process.ResidentMemory;
 import static dev.muster.keeper.control.Messages.flag;
 import static dev.muster.keeper.control.Messages.message;
 import static dev.muster.keeper.control.Messages.number;
@@ -55,7 +56,7 @@ import java.util.stream.Stream;
 final class ControlCommands {
     private static final Gson JSON = new Gson();
 
-    /** The field of a unit, and the flag with which {@code ps} asks for it. Clients that poll do without. */
+    /** The field of a unit, and the flag with which {@code ps} asks for it and for the memory. Clients that poll do without. */
     private static final String MAINTENANCE = "maintenance";
 
     private static final int MAX_INCIDENTS = 1_000;
@@ -110,7 +111,7 @@ final class ControlCommands {
             case "ps" ->
                 flag(request, RolloutCommands.EXPOSURE)
                         ? psWithExposure()
-                        : flag(request, MAINTENANCE) ? psWithMaintenance() : onLoop(this::ps);
+                        : flag(request, MAINTENANCE) ? withMemory(psWithMaintenance()) : onLoop(this::ps);
             case "start" -> withUnit(request, () -> start(request, "is started", Unit::start));
             case "stop" -> withUnit(request, () -> onLoop(() -> stop(request)));
             case "restart" -> withUnit(request, () -> start(request, "is restarted", Unit::restart));
@@ -180,6 +181,20 @@ final class ControlCommands {
             Answer state = key == null ? Answer.UNLISTED : found.getOrDefault(key, Answer.UNKNOWN);
             status.addProperty(MAINTENANCE, state.name().toLowerCase(Locale.ROOT));
         }
+        return answer;
+    }
+
+    private static JsonObject withMemory(JsonObject answer) {
+        Map<Long, JsonObject> running = new HashMap<>();
+        for (JsonElement each : answer.getAsJsonArray("units")) {
+            JsonElement pid = each.getAsJsonObject().get("pid");
+            if (pid != null && pid.getAsLong() > 0) {
+                running.put(pid.getAsLong(), each.getAsJsonObject());
+            }
+        }
+        Map<Long, Long> sizes = ResidentMemory.of(running.keySet());
+        // 0 says that the measurement has failed.
+        running.forEach((pid, status) -> status.addProperty("memoryBytes", sizes.getOrDefault(pid, 0L)));
         return answer;
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper;
 
+import dev.muster.keeper.analysis.DumpAnalyzer;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.ServiceView;
@@ -76,6 +77,7 @@ final class Keeper implements AutoCloseable {
     private final HostUnits units;
     private final KeeperRegistration ownRegistration;
     private final Operations operations;
+    private final DumpAnalyzer analyzer;
     private final Histories histories;
     private final HistoryRecorder recorder;
     private final FileChannel lock;
@@ -108,6 +110,7 @@ final class Keeper implements AutoCloseable {
                         new HostAddress(config.endpoints()),
                         new RegistrationListener());
         KeeperContext context = context(config, guard);
+        analyzer = context.analyzer();
 
         KeeperContext.RegistryAccess access = registryAccess(registrations, client);
         ownRegistration =
@@ -191,6 +194,7 @@ final class Keeper implements AutoCloseable {
         endLoop();
         units.close();
         histories.close();
+        analyzer.close();
         workers.shutdown();
         prober.close();
         logs.close();
@@ -260,6 +264,7 @@ final class Keeper implements AutoCloseable {
     private KeeperContext context(KeeperConfig config, LogGuard guard) throws IOException {
         Processes processes = new Processes();
         IncidentUploader upload = uploader;
+        IncidentArchive archive = IncidentArchive.open(config.archive(), ArchiveBounds.DEFAULT, new SteadyClock());
         return new KeeperContext(
                 config.data(),
                 clock,
@@ -272,7 +277,8 @@ final class Keeper implements AutoCloseable {
                 prober::probe,
                 new PortAllocator(config.firstPort(), config.lastPort()),
                 journal,
-                IncidentArchive.open(config.archive(), ArchiveBounds.DEFAULT, new SteadyClock()),
+                archive,
+                new DumpAnalyzer(archive, processes::availableMemory),
                 incident -> Optional.ofNullable(upload).ifPresent(IncidentUploader::wake),
                 guard,
                 new TreeMap<>(),

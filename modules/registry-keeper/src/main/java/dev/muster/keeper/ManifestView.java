@@ -102,6 +102,7 @@ final class ManifestView {
         JsonObject memory = new JsonObject();
         memory.addProperty("growth", manifest.memory().growthPercent());
         manifest.memory().capBytes().ifPresent(cap -> memory.addProperty("capBytes", cap));
+        manifest.memoryLimit().ifPresent(limit -> memory.addProperty("limitBytes", limit));
         memory.addProperty("restarts", manifest.memory().restarts());
         memory.addProperty("early", manifest.replacesEarly());
         json.add("memory", memory);

@@ -81,7 +81,7 @@ final class MemoryRecoveryTest {
         assertThat(TestHost.isAlive(old)).isFalse();
         assertThat(host.pid("orders")).isEqualTo(next);
         assertThat(flags(next)).contains("MaxHeapSize=" + (56L << 20));
-        List<String> incidents = host.incidents("orders");
+        List<String> incidents = decisions();
         assertThat(incidents).hasSize(2);
         assertThat(host.command("{'do': 'replace', 'unit': 'orders', 'dryRun': true}")
                         .toString())
@@ -132,7 +132,7 @@ final class MemoryRecoveryTest {
         assertThat(host.awaitReady("orders")).isEqualTo(next);
         Child.signal("KILL", next);
         assertThat(flags(host.awaitRestarted("orders", next))).contains("ThreadStackSize=1180");
-        assertThat(host.incidents("orders").stream().filter(line -> line.startsWith(BEFORE)))
+        assertThat(decisions().stream().filter(line -> line.startsWith(BEFORE)))
                 .as("the next keeper does not report handled errors again")
                 .hasSize(1);
     }
@@ -146,11 +146,11 @@ final class MemoryRecoveryTest {
         var unused = get("/oom?caught=true");
         awaitIncident("MEMORY_ERROR_WITHOUT_RESTART");
 
-        assertThat(host.incidents("orders")).singleElement().asString().contains("MAX_RESTARTS");
+        assertThat(decisions()).singleElement().asString().contains("MAX_RESTARTS");
         assertThat(host.pid("orders")).isEqualTo(pid);
         assertThat(get("/ping").join().statusCode()).isEqualTo(200);
         assertThat(host.status("orders").get("memoryIncident").getAsString())
-                .isEqualTo(host.incidents("orders").get(0).split(" ", -1)[1]);
+                .isEqualTo(decisions().get(0).split(" ", -1)[1]);
 
         host.command("restart", "orders");
         host.awaitRestarted("orders", pid);
@@ -224,9 +224,9 @@ final class MemoryRecoveryTest {
 
         assertThat(TestHost.isAlive(old)).isFalse();
         assertThat(flags(next)).contains("MaxHeapSize=" + (56L << 20));
-        assertThat(host.incidents("orders")).hasSize(2);
-        assertThat(host.incidents("orders").get(0)).startsWith(BEFORE).contains("its ports are fixed");
-        assertThat(host.incidents("orders").get(1)).contains("OK: pid " + next);
+        assertThat(decisions()).hasSize(2);
+        assertThat(decisions().get(0)).startsWith(BEFORE).contains("its ports are fixed");
+        assertThat(decisions().get(1)).contains("OK: pid " + next);
     }
 
     @Tag("system")
@@ -257,7 +257,7 @@ final class MemoryRecoveryTest {
         assertThat(killedAt).hasSizeGreaterThan(3);
         assertThat(ProcessHandle.allProcesses().map(ProcessHandle::pid).filter(this::writesToALog))
                 .containsExactly(next);
-        assertThat(host.incidents("orders"))
+        assertThat(decisions())
                 .hasSize(2)
                 .last()
                 .asString()
@@ -286,9 +286,9 @@ final class MemoryRecoveryTest {
         long pid = host.awaitReady("orders");
 
         await().until(() -> Files.exists(folder.resolve("passed2"))
-                || !host.incidents("orders").isEmpty());
+                || !decisions().isEmpty());
 
-        assertThat(host.incidents("orders")).isEmpty();
+        assertThat(decisions()).isEmpty();
         assertThat(host.pid("orders")).isEqualTo(pid);
     }
 
@@ -343,7 +343,7 @@ final class MemoryRecoveryTest {
         long first = host.awaitReady("orders");
         await().atMost(TestHost.TIMEOUT).until(() -> sizes().equals("-Xmx96m configured"));
         assertThat(host.pid("orders")).isEqualTo(first);
-        assertThat(host.incidents("orders")).hasSize(2);
+        assertThat(decisions()).hasSize(2);
     }
 
     @Tag("system")
@@ -392,8 +392,8 @@ final class MemoryRecoveryTest {
         await("the second process is removed from the unit's file")
                 .atMost(TestHost.TIMEOUT)
                 .until(() -> secondPid() == 0);
-        assertThat(host.incidents("orders")).hasSize(2);
-        assertThat(host.incidents("orders").get(1)).contains("FAILED: ", "the old one serves again");
+        assertThat(decisions()).hasSize(2);
+        assertThat(decisions().get(1)).contains("FAILED: ", "the old one serves again");
     }
 
     @Tag("system")
@@ -465,6 +465,11 @@ final class MemoryRecoveryTest {
                 HttpResponse.BodyHandlers.ofString());
     }
 
+    /** The analysis of a dump adds its incident at any later time. */
+    private List<String> decisions() {
+        return host.incidents("orders").stream().filter(line -> !line.startsWith("MEMORY_DIAGNOSED")).toList();
+    }
+
     private void awaitIncident(String type) {
         await(type)
                 .atMost(TestHost.TIMEOUT)
@@ -472,8 +477,9 @@ final class MemoryRecoveryTest {
     }
 
     private void assertBundleComplete(String id) {
+        awaitIncident("MEMORY_DIAGNOSED");
         JsonObject answer = host.command("{'do': 'incident', 'id': '" + id + "'}");
-        assertThat(answer.getAsJsonArray("incidents")).hasSize(2);
+        assertThat(answer.getAsJsonArray("incidents")).hasSize(3);
         Path bundle = Path.of(answer.get("bundle").getAsString());
         assertThat(List.of(
                         "bundle.json",

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.fleet;
 
+import java.util.Map;
 import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
 import com.google.common.collect.Streams;
@@ -14,8 +15,9 @@ import java.util.List;
  * The numbers of each service and host, for metrics. Refers to no instance, so it can outlast its {@link VisibleFleet}. Immutable.
  *
  * @param isComplete whether it knows all losses of the last day
+ * @param incidents see {@link IncidentCounts}; these are totals, whatever the caller may read
  */
-public record Census(long revision, boolean isComplete, List<Row<ServiceName>> services, List<Row<String>> hosts) {
+public record Census(long revision, boolean isComplete, List<Row<ServiceName>> services, List<Row<String>> hosts, Map<String, Integer> incidents) {
     /** A row and its place in a list. Most rows share their counts. */
     private static final int ROW_BYTES = 32;
 
@@ -52,7 +54,8 @@ public record Census(long revision, boolean isComplete, List<Row<ServiceName>> s
                 services.stream().map(service -> Row.of(view, service, shared)).toList(),
                 Streams.stream(new HostTallies(view, services, ""))
                         .map(host -> Row.of(view, host, shared))
-                        .toList());
+                        .toList(),
+                view.journal().recentIncidents());
     }
 
     /** Counts all services, whatever the caller may read. Only totals of the result may be shown. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.fleet;
 
+import java.util.Map;
 import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
 import dev.muster.core.Limits;
@@ -39,6 +40,7 @@ final class FleetHistory {
     private final Losses losses;
     private final Timeline timeline;
     private final Replacements replacements;
+    private final IncidentCounts incidents = new IncidentCounts();
     private final Interner<ServiceName> services = Interners.newWeakInterner();
 
     private long sequence;
@@ -76,6 +78,7 @@ final class FleetHistory {
             gap("this node does not have the earlier events", event.getSequence() - 1);
         }
         sequence = event.getSequence();
+        incidents.add(event, eventMillis);
         if (event.getType() == EventType.EVENT_TYPE_RESTORED) {
             gap("the registry was restored from a backup", 0);
         } else if (event.getType() == EventType.EVENT_TYPE_MAINTENANCE_ENDED) {
@@ -202,6 +205,10 @@ final class FleetHistory {
 
     long nowMillis() {
         return nowMillis;
+    }
+
+    Map<String, Integer> recentIncidents() {
+        return incidents.withinAnHourOf(nowMillis);
     }
 
     Losses losses() {

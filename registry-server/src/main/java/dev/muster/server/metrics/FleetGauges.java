@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.metrics;
 
+import dev.muster.server.fleet.IncidentCounts;
 import dev.muster.server.fleet.Census;
 import dev.muster.server.fleet.InstanceState;
 import dev.muster.v1.Condition;
@@ -88,7 +89,11 @@ final class FleetGauges implements MultiCollector {
         GaugeSnapshot.Builder complete = gauge(
                         "muster_fleet_losses_complete", "Whether this node knows all losses of the last day.")
                 .dataPoint(point(census, Labels.EMPTY, known -> known.isComplete() ? 1 : 0));
-        return MetricSnapshots.of(services.build(), hosts.build(), instances.build(), complete.build());
+        GaugeSnapshot.Builder incidents = gauge("muster_unit_incidents", "Incidents that keepers have reported within the last hour.");
+        for (String kind : IncidentCounts.KINDS) {
+            incidents.dataPoint(point(census, Labels.of("kind", kind), known -> known.incidents().getOrDefault(kind, 0)));
+        }
+        return MetricSnapshots.of(services.build(), hosts.build(), instances.build(), complete.build(), incidents.build());
     }
 
     private static long count(List<? extends Census.Row<?>> rows, Condition condition) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.metrics;
 
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.server.fleet.Census;
@@ -26,7 +27,7 @@ final class FleetGaugesTest {
         assertThat(complete()).isNaN();
         assertThat(counts).hasSize(1);
 
-        counts.get(0).complete(new Census(1, true, List.of(), List.of()));
+        counts.get(0).complete(new Census(1, true, List.of(), List.of(), Map.of()));
         assertThat(complete()).isOne();
 
         now += FleetGauges.MAX_AGE.toNanos() + 1;

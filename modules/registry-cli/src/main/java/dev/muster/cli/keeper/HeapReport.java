@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.keeper;
 
+import dev.muster.heap.LeakPath;
 import com.google.gson.JsonObject;
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.ExitCode;
@@ -87,6 +88,8 @@ final class HeapReport {
         output.printMessage("the heap has about " + Bytes.human(heap.bytes())
                 + "; each line holds the indented ones below it; holders of less than " + MIN_PERCENT
                 + "% are left out; the file is from " + written);
+        LeakPath.of(heap)
+                .ifPresent(leak -> output.printMessage(TerminalText.line("if this heap leaks, look first at " + leak.field())));
     }
 
     private static Holder analyse(Path dump) {

@@ -38,9 +38,20 @@ public final class UnitView {
         return withMemory(withNotes(FIRST_COLUMNS
                 .optionalText("VERSION", unit -> text(unit, "version"))
                 .optionalText("PORT", UnitView::ports)
+                .optionalText("RESIDENT", UnitView::resident)
                 .optionalText(
                         "MAINTENANCE",
                         unit -> text(unit, "maintenance").matches("yes|unknown") ? text(unit, "maintenance") : "")));
+    }
+
+    private static String resident(JsonObject unit) {
+        String used = bytes(unit, "memoryBytes");
+        String limit = bytes(unit, "memoryLimitBytes");
+        return used.isEmpty() || limit.isEmpty() ? used : used + " of " + limit;
+    }
+
+    private static String bytes(JsonObject unit, String name) {
+        return number(unit, name).isEmpty() ? "" : Bytes.human(unit.get(name).getAsLong());
     }
 
     /** A unit that is down keeps its last ports, at which nothing listens. */
@@ -78,7 +89,7 @@ public final class UnitView {
                         text(unit, "probeWarning"),
                         text(unit, "memoryIncident").isEmpty()
                                 ? ""
-                                : "it had a memory error and got no larger size; see 'muster keeper incident "
+                                : "it had a memory error or needs too much memory, and was not replaced; see 'muster keeper incident "
                                         + text(unit, "memoryIncident") + "'",
                         second == null
                                 ? ""
@@ -99,6 +110,12 @@ public final class UnitView {
                                 : "",
                         text(unit, "undefined").equals("true")
                                 ? "no valid manifest defines it any more; see 'muster keeper apply --prune'"
+                                : "",
+                        text(unit, "capHasNoEffect").equals("true")
+                                ? "memory.cap has no effect, because the keeper sees no JVM; memory.limit works for any program"
+                                : "",
+                        unit.has("memoryLimitBytes") && text(unit, "memoryBytes").equals("0")
+                                ? "memory.limit has no effect, because the keeper cannot read /proc/PID/smaps_rollup of its processes"
                                 : "",
                         text(unit, "unwatched"))
                 .filter(remark -> !remark.isEmpty())

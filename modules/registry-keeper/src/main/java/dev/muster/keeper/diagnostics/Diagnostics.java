@@ -33,6 +33,9 @@ public final class Diagnostics {
     /** The file that describes all other files. */
     public static final String DESCRIPTION = "bundle.json";
 
+    /** The file with the heap dump. */
+    public static final String HEAP_FILE = "heap.hprof.gz";
+
     /** The file with the class histogram. */
     public static final String HISTOGRAM = "class-histogram.txt";
 
@@ -44,7 +47,6 @@ public final class Diagnostics {
     private static final long MAX_LOG_BYTES = 256L << 10;
     private static final long MAX_ANSWER_BYTES = 64L << 10;
     private static final int MAX_LISTED_THREADS = 1000;
-    private static final String HEAP_FILE = "heap.hprof.gz";
 
     private final InstantSource clock;
     private final LongSupplier nanoClock;

@@ -11,13 +11,14 @@ import java.util.regex.Pattern;
  *
  * @param liveBytes the size of all reachable objects, including softly reachable ones
  * @param softReferences the number of soft references. Subclasses are recognized by "Soft" in their names
- * @param largest a text of at most 500 characters that names the largest classes, and the largest outside the JDK
+ * @param largest a text of at most 300 characters that names the largest classes
  */
 public record ClassHistogram(long liveBytes, long softReferences, String largest) {
     /** The diagnostic command. It stops the JVM for a full collection and a walk of the heap. */
     public static final String COMMAND = "GC.class_histogram";
 
-    private static final Pattern ROW =
+    /** The number of objects, their bytes, the dimensions of an array, and the class. */
+    static final Pattern ROW =
             Pattern.compile(" *+\\d++: ++(\\d{1,14}) ++(\\d{1,14}) ++(\\[{0,255}+)([\\w.$/]++)");
     private static final Pattern SOFT = Pattern.compile("Soft(?![a-z])");
     private static final Map<String, String> PRIMITIVES = Map.of(
@@ -25,49 +26,37 @@ public record ClassHistogram(long liveBytes, long softReferences, String largest
             "boolean");
     private static final int NAMED_CLASSES = 3;
     private static final int MAX_TEXT_CHARS = 300;
-    private static final int MAX_OTHER_CHARS = 200;
-
-    /** A class with a smaller part of the heap is most often one of a framework, and would mislead. */
-    private static final int MIN_OTHER_FRACTION = 1_000;
 
     /** Parses the rows, which are sorted by size; empty if there are none. */
     public static Optional<ClassHistogram> parse(String output) {
         long live = 0;
         long soft = 0;
         int rows = 0;
-        boolean namesOther = false;
         StringBuilder largest = new StringBuilder();
-        StringBuilder others = new StringBuilder();
         for (String line : output.lines().toList()) {
             Matcher row = ROW.matcher(line);
-            // Fillers are the gaps that a collection has left.
-            if (!row.lookingAt() || line.contains("jdk.internal.vm.Filler")) {
+            if (!row.lookingAt() || isFiller(line)) {
                 continue;
             }
             long bytes = Long.parseLong(row.group(2));
             live += bytes;
             soft += SOFT.matcher(row.group(4)).find() ? Long.parseLong(row.group(1)) : 0;
-            boolean isOther = !line.contains(" (java.") && !line.contains(" (jdk.");
             if (rows++ < NAMED_CLASSES) {
-                append(largest, "largest classes: ", row, MAX_TEXT_CHARS);
-            } else if (isOther && !namesOther && bytes >= live / MIN_OTHER_FRACTION) {
-                append(others, "; next outside the JDK: ", row, MAX_OTHER_CHARS);
+                String entry = (largest.isEmpty() ? "largest classes: " : ", ") + name(row) + " " + size(bytes);
+                largest.append(largest.length() + entry.length() <= MAX_TEXT_CHARS ? entry : "");
             }
-            namesOther |= isOther;
         }
-        return rows == 0
-                ? Optional.empty()
-                : Optional.of(
-                        new ClassHistogram(live, soft, largest.append(others).toString()));
+        return rows == 0 ? Optional.empty() : Optional.of(new ClassHistogram(live, soft, largest.toString()));
     }
 
-    private static void append(StringBuilder list, String heading, Matcher row, int maxChars) {
-        String entry = (list.isEmpty() ? heading : ", ")
-                + name(row.group(4), row.group(3).length()) + " " + size(Long.parseLong(row.group(2)));
-        list.append(list.length() + entry.length() <= maxChars ? entry : "");
+    /** Fillers are the gaps that a collection has left. */
+    static boolean isFiller(String line) {
+        return line.contains("jdk.internal.vm.Filler");
     }
 
-    private static String name(String element, int dimensions) {
+    static String name(Matcher row) {
+        String element = row.group(4);
+        int dimensions = row.group(3).length();
         return dimensions == 0
                 ? element
                 : PRIMITIVES.getOrDefault(element, element.substring(1)) + "[]".repeat(dimensions);

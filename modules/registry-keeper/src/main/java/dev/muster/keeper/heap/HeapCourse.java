@@ -69,6 +69,11 @@ public final class HeapCourse {
                 .collect(Collectors.joining(", ", "heap of " + (last.max() >> 20) + " MB after collections: ", ""));
     }
 
+    /** See {@link ChartPoints}. */
+    public String points() {
+        return ChartPoints.of(samples().toList(), HeapSample::millis, HeapSample::level);
+    }
+
     /** All samples as CSV. {@code now} and {@code nowMillis} are the same moment on both clocks. */
     public String table(Instant now, long nowMillis) {
         return samples()

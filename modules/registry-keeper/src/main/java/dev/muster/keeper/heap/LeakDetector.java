@@ -15,6 +15,9 @@ public final class LeakDetector {
     /** Leaves 20 s of a leak of two minutes, although G1 may fail at 91% if the objects are large. */
     private static final double NEARLY_FULL = 0.77;
 
+    /** A cache that fills quickly looks like a leak, and may end at 85%. */
+    private static final double BEYOND_CACHES = 0.88;
+
     private static final double FULL = 0.90;
     /** The space that G1 normally loses between objects. Only a greater loss counts like live data. */
     private static final double NORMAL_WASTE = 0.05;
@@ -42,6 +45,13 @@ public final class LeakDetector {
 
     private static final long NEVER = Long.MAX_VALUE;
 
+    /**
+     * Live data that is about to fill the heap.
+     *
+     * @param mayLevelOff whether it could still be a cache that fits
+     */
+    public record Leak(String evidence, boolean mayLevelOff) {}
+
     private record Measurement(long millis, double live, double level, long softReferences) {}
 
     private final PauseLimit pauses = new PauseLimit();
@@ -67,14 +77,15 @@ public final class LeakDetector {
     private long notBefore = Long.MIN_VALUE;
     private long followUp = NEVER;
     private long backoffMillis = MIN_BACKOFF_MILLIS;
-    private Optional<String> leak = Optional.empty();
+    private Optional<Leak> leak = Optional.empty();
 
     /** Takes the newest sample, and returns whether a histogram is needed now. */
     public boolean needsHistogram(HeapSample sample) {
         pauses.add(sample);
         forgetIfShrunk(sample.level());
         trigger = Math.max(SUSPICIOUS, Math.min(trigger, sample.level() + STEP));
-        if (sample.collector() == HeapSample.Collector.CONCURRENT || softCache || leak.isPresent()) {
+        boolean isCertain = leak.filter(found -> !found.mayLevelOff()).isPresent();
+        if (sample.collector() == HeapSample.Collector.CONCURRENT || softCache || isCertain) {
             return false;
         }
         if (sample.level() < NEARLY_FULL) {
@@ -115,8 +126,8 @@ public final class LeakDetector {
         }
     }
 
-    /** The evidence of a leak, from its detection until the heap shrinks. */
-    public Optional<String> leak() {
+    /** The leak, from its detection until the heap shrinks, or until data that might level off has slowed down. */
+    public Optional<Leak> leak() {
         return leak;
     }
 
@@ -150,6 +161,8 @@ public final class LeakDetector {
             return suspicious ? OptionalLong.of(MIN_GAP_MILLIS) : OptionalLong.empty();
         }
         double growth = now.live() - before.live();
+        boolean wasSuspected = leak.isPresent();
+        leak = Optional.empty();
         if (growth < GROWTH) {
             return OptionalLong.empty();
         }
@@ -170,12 +183,17 @@ public final class LeakDetector {
         lastMillisPerHeap = millisPerHeap;
         growthInARow = grewSoftly ? 0 : growthInARow + growth;
         boolean fast = sustained && growthInARow >= NOISE && (1 - now.level()) * millisPerHeap <= HORIZON_MILLIS;
-        if ((fast && now.level() >= NEARLY_FULL) || (keepsRising() && now.level() >= FULL)) {
-            leak = Optional.of("live data grew from " + Math.round(100 * before.live()) + "% to "
-                    + Math.round(100 * now.live()) + "% in " + millis / 1000 + " s");
+        if ((fast && now.level() >= NEARLY_FULL)
+                || (wasSuspected && !grewSoftly && now.level() >= BEYOND_CACHES)
+                || (keepsRising() && now.level() >= FULL)) {
+            leak = Optional.of(new Leak(
+                    "live data grew from " + Math.round(100 * before.live()) + "% to " + Math.round(100 * now.live())
+                            + "% in " + millis / 1000 + " s",
+                    now.level() < BEYOND_CACHES));
         }
         // Aims slightly above the threshold, so that the next histogram can decide.
-        return OptionalLong.of((long) (Math.max(step, NEARLY_FULL + GROWTH / 2 - now.level()) * millisPerHeap));
+        double threshold = leak.isPresent() ? BEYOND_CACHES : NEARLY_FULL;
+        return OptionalLong.of((long) (Math.max(step, threshold + GROWTH / 2 - now.level()) * millisPerHeap));
     }
 
     private boolean keepsRising() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.incident;
 
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param service the service of that instance
  * @param instance the id of that instance
  * @param text a description for operators
+ * @param fields facts for programs; null if there are none
  */
 public record Incident(
         long number,
@@ -25,8 +27,28 @@ public record Incident(
         @Nullable String namespace,
         @Nullable String service,
         @Nullable String instance,
-        String text) {
+        String text,
+        @Nullable Map<String, String> fields) {
+    /** An incident without fields. */
+    public Incident(
+            long number,
+            String id,
+            long atMillis,
+            String type,
+            String unit,
+            @Nullable String namespace,
+            @Nullable String service,
+            @Nullable String instance,
+            String text) {
+        this(number, id, atMillis, type, unit, namespace, service, instance, text, null);
+    }
+
+    /** The same incident with these fields. */
+    public Incident withFields(Map<String, String> facts) {
+        return new Incident(number, id, atMillis, type, unit, namespace, service, instance, text, facts.isEmpty() ? null : facts);
+    }
+
     Incident withNumber(long next) {
-        return new Incident(next, id, atMillis, type, unit, namespace, service, instance, text);
+        return new Incident(next, id, atMillis, type, unit, namespace, service, instance, text, fields);
     }
 }

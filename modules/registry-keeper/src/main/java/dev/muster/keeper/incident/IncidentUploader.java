@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.incident;
 
+import dev.muster.reserved.IncidentFields;
+import java.util.Map;
+import java.util.Objects;
 import static com.google.common.collect.Comparators.min;
 
 import dev.muster.client.Change;
@@ -144,9 +147,9 @@ public final class IncidentUploader implements AutoCloseable {
     }
 
     private String text(Incident incident) {
-        String marker = marker(incident);
+        String marker = IncidentFields.format(Objects.requireNonNullElse(incident.fields(), Map.of())) + marker(incident);
         String text = printable(incident.unit() + ": " + incident.text());
-        int maxChars = MAX_TEXT_CHARS - marker.length();
+        int maxChars = Math.max(0, MAX_TEXT_CHARS - marker.length());
         return (text.length() > maxChars ? text.substring(0, maxChars) : text) + marker;
     }
 

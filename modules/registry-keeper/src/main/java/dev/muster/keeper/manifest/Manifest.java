@@ -138,6 +138,11 @@ public record Manifest(
                 && memory.early().orElseGet(() -> Overlap.obstacle(this).isEmpty());
     }
 
+    /** The limit that applies. All nodes of a registry would reach theirs at the same time. */
+    public Optional<Long> memoryLimit() {
+        return memory.limitBytes().filter(limit -> !isRegistryNode());
+    }
+
     /**
      * The registration of a unit.
      *
@@ -224,8 +229,9 @@ public record Manifest(
      * @param capBytes the maximum size, if there is one
      * @param restarts the maximum number of replacements for each kind of error
      * @param early whether a nearly full heap starts a replacement; empty if the file does not say
+     * @param limitBytes the resident memory above which the unit is replaced, if there is such a limit
      */
-    public record Memory(int growthPercent, Optional<Long> capBytes, int restarts, Optional<Boolean> early) {}
+    public record Memory(int growthPercent, Optional<Long> capBytes, int restarts, Optional<Boolean> early, Optional<Long> limitBytes) {}
 
     /**
      * A file with the instances of a service, which the keeper updates for a proxy.

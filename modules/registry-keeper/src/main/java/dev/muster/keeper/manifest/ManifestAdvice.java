@@ -29,6 +29,9 @@ public final class ManifestAdvice {
                 .ifPresent(tolerance -> warnings.add("alive: a server that is too busy to answer for "
                         + Values.text(tolerance) + " is killed (expected: at least " + Values.text(BUSY_TIME)
                         + ", for instance timeout: 5s, failures: 3)"));
+        if (manifest.memory().limitBytes().isPresent() && manifest.memoryLimit().isEmpty()) {
+            warnings.add("memory.limit has no effect on a node, which bounds its own memory; remove it");
+        }
         for (Path file : manifest.launch().environmentFiles()) {
             SecretFile.warning(file).ifPresent(warnings::add);
             warnings.addAll(unexpandedReferences(file, manifest.launch().user()));

@@ -367,14 +367,15 @@ final class ManifestReader {
     }
 
     private static Memory memory(Section top) {
-        Memory defaultValue = new Memory(15, Optional.empty(), 3, Optional.empty());
+        Memory defaultValue = new Memory(15, Optional.empty(), 3, Optional.empty(), Optional.empty());
         return top.section("memory")
                 .map(section -> {
                     Memory memory = new Memory(
                             section.get("growth", defaultValue.growthPercent(), Values.number(1, 100)),
                             section.find("cap", Values.size(64L << 10, 1L << 40)),
                             section.get("restarts", defaultValue.restarts(), Values.number(0, 100)),
-                            section.find("early", Values::bool));
+                            section.find("early", Values::bool),
+ section.find("limit", Values.size(1L << 20, 1L << 44)));
                     section.reportUnknownKeys();
                     return memory;
                 })

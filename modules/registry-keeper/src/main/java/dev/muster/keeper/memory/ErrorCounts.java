@@ -56,7 +56,7 @@ public record ErrorCounts(long heap, long metaspace, long classSpace, long stack
             case METASPACE -> metaspace;
             case CLASS_SPACE -> classSpace;
             case STACK -> stack;
-            case DIRECT -> 0;
+            case DIRECT, LIMIT -> 0;
         };
     }
 }

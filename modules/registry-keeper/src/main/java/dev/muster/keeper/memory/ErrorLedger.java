@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.memory;
 
+import dev.muster.keeper.heap.LeakDetector;
 import dev.muster.keeper.process.ProcessId;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -44,6 +45,7 @@ final class ErrorLedger {
     private final Map<MemoryErrorKind, Long> reportedAt = new EnumMap<>(MemoryErrorKind.class);
     private final Map<MemoryErrorKind, MemoryError> errors = new EnumMap<>(MemoryErrorKind.class);
     private long nextWarning = Long.MIN_VALUE;
+    private boolean wasInDoubt;
     private @Nullable ProcessId jvm;
     private ErrorCounts counts;
     private LogPosition position;
@@ -151,15 +153,16 @@ final class ErrorLedger {
         }
     }
 
-    /** Reports a heap that is nearly full, unless that or an error of the heap has been reported recently. */
-    synchronized void reportLeak(String growth, Supplier<String> course) {
+    /** Reports a heap that is nearly full, unless the same or an error of the heap has been reported recently. */
+    synchronized void reportLeak(LeakDetector.Leak leak, Supplier<String> course) {
         long now = millis.getAsLong();
-        if (now >= nextWarning && !wasReportedSince(MemoryErrorKind.HEAP, now - REPEAT_MILLIS)) {
+        boolean isNews = now >= nextWarning || (wasInDoubt && !leak.mayLevelOff());
+        if (isNews && !wasReportedSince(MemoryErrorKind.HEAP, now - REPEAT_MILLIS)) {
             nextWarning = now + REPEAT_MILLIS;
-            Instant at = clock.instant();
+            wasInDoubt = leak.mayLevelOff();
             errors.putIfAbsent(
                     MemoryErrorKind.HEAP,
-                    new MemoryError(MemoryErrorKind.HEAP, true, at, at, Optional.empty(), evidence(growth, course)));
+                    MemoryError.leak(leak.mayLevelOff(), clock.instant()).withEvidence(evidence(leak.evidence(), course)));
         }
     }
 
@@ -179,7 +182,7 @@ final class ErrorLedger {
                 .min(Comparator.comparing(ErrorSite::source));
         errors.merge(
                 kind,
-                new MemoryError(kind, false, thrownAt, clock.instant(), site, evidence),
+                new MemoryError(kind, false, false, thrownAt, clock.instant(), site, evidence, MemoryError.Trend.NONE),
                 (first, next) -> first.site().isPresent() ? first : next);
         reportedAt.put(kind, millis.getAsLong());
         logged.removeIf(error -> error.trace().kind() == kind);

@@ -60,6 +60,10 @@ final class JvmHeap implements Closeable {
         return course.summary();
     }
 
+    synchronized String points() {
+        return course.points();
+    }
+
     /** The files for a bundle by their names; none without counters. */
     synchronized Map<String, String> files(Instant now) {
         return file.map(counters -> Map.of(

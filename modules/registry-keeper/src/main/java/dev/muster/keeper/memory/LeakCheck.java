@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.memory;
 
+import dev.muster.keeper.heap.ClassCounts;
 import dev.muster.keeper.heap.ClassHistogram;
 import dev.muster.keeper.heap.HeapSample;
 import dev.muster.keeper.heap.LeakDetector;
@@ -27,7 +28,7 @@ final class LeakCheck {
     private static final int KEPT_LINES = 200;
     private static final Logger LOG = LoggerFactory.getLogger(LeakCheck.class);
 
-    private record Histogram(long millis, String firstLines, String largest) {}
+    private record Histogram(long millis, String firstLines, String largest, String grownClass) {}
 
     private final AttachedJvm jvm;
     private final JvmHeap heap;
@@ -42,8 +43,8 @@ final class LeakCheck {
         this.millis = millis;
     }
 
-    /** Takes the newest sample, and returns the evidence of a leak. May block for seconds. */
-    Optional<String> check(HeapSample sample) {
+    /** Takes the newest sample, and returns the leak. May block for seconds. */
+    Optional<LeakDetector.Leak> check(HeapSample sample) {
         if (detector.needsHistogram(sample)) {
             measure(sample);
         }
@@ -63,6 +64,11 @@ final class LeakCheck {
     /** The largest classes in the last histogram, with its age. */
     Optional<String> largestClasses() {
         return last.map(histogram -> histogram.largest() + " (" + age(histogram) + ")");
+    }
+
+    /** The class that has grown most between the last two histograms; empty if there is none. */
+    String grownClass() {
+        return last.map(Histogram::grownClass).orElse("");
     }
 
     /** The files for a bundle by their names. */
@@ -92,7 +98,9 @@ final class LeakCheck {
         detector.measured(histogram, heap.latest().orElse(before), end - start);
         if (histogram.isPresent()) {
             String firstLines = output.lines().limit(KEPT_LINES).collect(Collectors.joining("\n", "", "\n"));
-            last = Optional.of(new Histogram(end, firstLines, histogram.get().largest()));
+            String grownClass = last.flatMap(earlier -> new ClassCounts(firstLines).grownMostSince(new ClassCounts(earlier.firstLines())))
+                    .orElse("");
+            last = Optional.of(new Histogram(end, firstLines, histogram.get().largest(), grownClass));
         }
     }
 

@@ -10,21 +10,35 @@ import java.util.TreeMap;
  * Memory errors of one kind that were detected together. Immutable.
  *
  * @param kind the kind of error
- * @param early whether the heap is only nearly full, and no error has occurred yet
+ * @param early whether the heap is only nearly full or a limit is exceeded, and no error has occurred yet
+ * @param mayLevelOff whether a nearly full heap could still be a cache that fits
  * @param thrownAt the time of the last error according to the JVM; the time of detection if unknown
  * @param seenAt the time of detection
  * @param site class and method of the last error; empty if unknown
  * @param evidence what showed the error, and the course of the heap; at most 200 characters, possibly none
+ * @param trend how the memory has developed until then
  */
 public record MemoryError(
         MemoryErrorKind kind,
         boolean early,
+        boolean mayLevelOff,
         Instant thrownAt,
         Instant seenAt,
         Optional<ErrorSite> site,
-        String evidence) {
+        String evidence,
+        Trend trend) {
     private static final int MAX_CHARS = 200;
     private static final String UNKNOWN = "unknown";
+
+    /**
+     * Each part is empty if it is unknown.
+     *
+     * @param course see {@link dev.muster.keeper.heap.ChartPoints}
+     * @param grownClass the class whose objects have multiplied most
+     */
+    public record Trend(String course, String grownClass) {
+        static final Trend NONE = new Trend("", "");
+    }
 
     /** Shortens the evidence. */
     public MemoryError {
@@ -33,19 +47,46 @@ public record MemoryError(
 
     /** An error without details. */
     public static MemoryError of(MemoryErrorKind kind, boolean early, Instant at) {
-        return new MemoryError(kind, early, at, at, Optional.empty(), "");
+        return new MemoryError(kind, early, false, at, at, Optional.empty(), "", Trend.NONE);
+    }
+
+    /** A nearly full heap without details. */
+    public static MemoryError leak(boolean mayLevelOff, Instant at) {
+        return new MemoryError(MemoryErrorKind.HEAP, true, mayLevelOff, at, at, Optional.empty(), "", Trend.NONE);
+    }
+
+    public MemoryError withEvidence(String text) {
+        return new MemoryError(kind, early, mayLevelOff, thrownAt, seenAt, site, text, trend);
+    }
+
+    public MemoryError withTrend(Trend known) {
+        return new MemoryError(kind, early, mayLevelOff, thrownAt, seenAt, site, evidence, known);
     }
 
     /** The beginning of an incident's text, such as {@code HEAP in Service.fill}. */
     public String describe() {
         return shorten(kind
-                + (early ? " nearly full" : "")
+                + (kind == MemoryErrorKind.LIMIT ? " exceeded" : early ? " nearly full" : "")
                 + site.map(at -> " in " + at.describe()).orElse(""));
     }
 
     /** The evidence as the end of an incident's text. */
     public String evidenceClause() {
-        return evidence.isEmpty() ? "" : "; " + evidence;
+        return (evidence.isEmpty() ? "" : "; " + evidence)
+                + (trend.grownClass().isEmpty() ? "" : "; the class that grew most: " + trend.grownClass());
+    }
+
+    /** The fields of the incident that reports this error. {@code size} is what was too small, in bytes. */
+    public Map<String, String> fields(Optional<Long> size) {
+        Map<String, String> fields = new TreeMap<>();
+        fields.put("kind", kind.name());
+        fields.put("early", Boolean.toString(early));
+        size.ifPresent(bytes -> fields.put("size", bytes.toString()));
+        site.ifPresent(at -> fields.put("site", at.describe()));
+        fields.put("course", trend.course());
+        fields.put("grown", trend.grownClass());
+        fields.values().removeIf(String::isEmpty);
+        return fields;
     }
 
     /** Whether memory that all threads share is used up, and a larger size helps. */

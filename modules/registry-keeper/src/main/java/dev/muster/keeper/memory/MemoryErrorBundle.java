@@ -55,6 +55,9 @@ public record MemoryErrorBundle(
             if (!context.processes().isAlive(process)) {
                 throw new IOException("the process has ended");
             }
+            if (watched.isEmpty() && !context.processes().isJvm(process)) {
+                throw new IOException("the process is no JVM");
+            }
             if (watched.filter(found -> !found.allowsAttach()).isPresent()) {
                 throw new IOException("the JVM accepts no diagnostic commands from the keeper");
             }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.memory;
 
-/** The resource that a JVM has exhausted. */
+/** The resource that a process has exhausted. */
 public enum MemoryErrorKind {
     /** {@code Java heap space}. Includes {@code GC overhead limit exceeded}. */
     HEAP,
@@ -16,5 +16,7 @@ public enum MemoryErrorKind {
     /** Threads: {@code unable to create native thread}. No JVM option solves this. */
     THREADS,
     /** An array that exceeds the maximum array size. No JVM option solves this. */
-    ARRAY_SIZE
+    ARRAY_SIZE,
+    /** The resident memory of any program has stayed above the limit of its manifest. Never stored, because earlier releases do not know it. */
+    LIMIT
 }

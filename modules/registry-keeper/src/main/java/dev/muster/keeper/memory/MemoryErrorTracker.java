@@ -131,7 +131,7 @@ final class MemoryErrorTracker {
             case METASPACE, CLASS_SPACE ->
                 counter == MemoryErrorKind.METASPACE || counter == MemoryErrorKind.CLASS_SPACE;
             case STACK -> counter == MemoryErrorKind.STACK;
-            case DIRECT -> false;
+            case DIRECT, LIMIT -> false;
         };
     }
 }

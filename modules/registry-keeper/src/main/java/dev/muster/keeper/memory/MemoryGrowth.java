@@ -31,6 +31,12 @@ public sealed interface MemoryGrowth {
         /** No memory option of the JVM prevents this kind of error. */
         NO_KNOB,
         /** The present size is unknown, so the new size cannot be calculated. */
-        UNKNOWN_SIZE
+        UNKNOWN_SIZE,
+        /** A replacement would interrupt a process that has survived a stack overflow. */
+        NO_OVERLAP,
+        /** The last replacement at the same size is too recent. */
+        TOO_SOON,
+        /** The program needs about its limit from the start. */
+        NEEDED_AT_START
     }
 }

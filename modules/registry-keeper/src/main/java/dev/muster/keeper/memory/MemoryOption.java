@@ -44,7 +44,7 @@ public enum MemoryOption {
             case METASPACE -> Optional.of(METASPACE);
             case CLASS_SPACE -> Optional.of(CLASS_SPACE);
             case DIRECT -> Optional.of(DIRECT);
-            case THREADS, ARRAY_SIZE -> Optional.empty();
+            case THREADS, ARRAY_SIZE, LIMIT -> Optional.empty();
         };
     }
 

@@ -11,6 +11,9 @@ import java.util.regex.Pattern;
 
 /** Calculates the memory size for the next instance after a memory error. Stateless. */
 public final class MemorySizing {
+    /** The refusal for a budget of 0. */
+    public static final Refused SWITCHED_OFF = new Refused(Reason.MAX_RESTARTS, "replacements are switched off by memory.restarts");
+
     /** Matches {@code -XX:MaxHeapSize=1048576} and the table format {@code MaxHeapSize = 1048576}. */
     private static final Pattern FLAG = Pattern.compile("\\b([A-Za-z]+) *= *([0-9]+)");
 
@@ -40,7 +43,7 @@ public final class MemorySizing {
             return new Refused(Reason.NO_KNOB, kind + ": no size of the JVM helps; see the log of the unit");
         }
         if (policy.maxRestarts() == 0) {
-            return new Refused(Reason.MAX_RESTARTS, "replacements are switched off by memory.restarts");
+            return SWITCHED_OFF;
         }
         if (restarts >= policy.maxRestarts()) {
             return new Refused(
@@ -88,16 +91,21 @@ public final class MemorySizing {
                             + "); raise the cap if the program really needs more, or look for a leak");
         }
         long to = Math.min(cap, option.increase(from, policy.growthPercent()));
-        long requiredBytes = requiredBytes(option, to, options, effectiveSizes);
-        if (requiredBytes > hostFreeBytes - policy.reserveBytes()) {
-            return new Refused(
-                    Reason.NO_HOST_MEMORY,
-                    "a second instance beside the old one needs " + MemorySize.print(requiredBytes)
-                            + " and the host can provide "
-                            + MemorySize.print(Math.max(0, hostFreeBytes)) + ", of which "
-                            + MemorySize.print(policy.reserveBytes()) + " stay free; free memory or lower the size");
+        return lackOfRoom(requiredBytes(option, to, options, effectiveSizes), hostFreeBytes)
+                .map(MemoryGrowth.class::cast)
+                .orElseGet(() -> new Grown(option, from, to));
+    }
+
+    /** Present if the host has too little memory for a new instance of this size. */
+    public Optional<Refused> lackOfRoom(long requiredBytes, long hostFreeBytes) {
+        if (requiredBytes <= hostFreeBytes - policy.reserveBytes()) {
+            return Optional.empty();
         }
-        return new Grown(option, from, to);
+        return Optional.of(new Refused(
+                Reason.NO_HOST_MEMORY,
+                "a second instance beside the old one needs " + MemorySize.print(requiredBytes)
+                        + " and the host can provide " + MemorySize.print(Math.max(0, hostFreeBytes)) + ", of which "
+                        + MemorySize.print(policy.reserveBytes()) + " stay free; free memory or lower the size"));
     }
 
     /** Estimates the memory of the new instance: the heap, plus the size of the option if it is outside the heap. */

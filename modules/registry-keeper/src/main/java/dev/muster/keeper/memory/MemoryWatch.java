@@ -103,7 +103,7 @@ public final class MemoryWatch implements AutoCloseable {
 
     /** Returns and clears the errors since the previous observation. Does no I/O. */
     public Observation poll() {
-        return ledger.take(this::facts, false);
+        return take(false);
     }
 
     /** Whether the watch itself keeps the JVM from answering, by measuring its heap. That ends after about 30 s. */
@@ -133,7 +133,7 @@ public final class MemoryWatch implements AutoCloseable {
         } else {
             examine(error -> error.explainsExit(exit, watched, age()), "in the log at the end of the process");
         }
-        return ledger.take(this::facts, refused);
+        return take(refused);
     }
 
     /**
@@ -160,6 +160,21 @@ public final class MemoryWatch implements AutoCloseable {
     public void close() {
         closed.countDown();
         thread.interrupt();
+    }
+
+    private Observation take(boolean sizesRefused) {
+        Observation taken = ledger.take(this::facts, sizesRefused);
+        return taken.errors().isEmpty()
+                ? taken
+                : new Observation(
+                        taken.jvm(), taken.errors().stream().map(this::withTrend).toList(), taken.mark(), sizesRefused);
+    }
+
+    private MemoryError withTrend(MemoryError error) {
+        return jvm.filter(found -> error.kind() == MemoryErrorKind.HEAP)
+                .map(found -> new MemoryError.Trend(found.heap().points(), found.leaks().grownClass()))
+                .map(error::withTrend)
+                .orElse(error);
     }
 
     private void examine(Predicate<LoggedError> rule, String source) {

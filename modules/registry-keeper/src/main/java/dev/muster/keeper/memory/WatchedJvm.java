@@ -186,7 +186,7 @@ final class WatchedJvm implements Closeable {
         if (!answer.errors().isEmpty()) {
             ledger.reportConfirmed(findSites(answer.errors()), heap::summary);
         } else if (context.early()) {
-            heap.latest().flatMap(leaks::check).ifPresent(growth -> ledger.reportLeak(growth, heap::summary));
+            heap.latest().flatMap(leaks::check).ifPresent(leak -> ledger.reportLeak(leak, heap::summary));
         }
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.process;
 
+import dev.muster.keeper.rights.UserIds;
+import java.util.Optional;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,6 +16,9 @@ import java.util.concurrent.TimeUnit;
 public record Account(String name, String uid, String gid, String home) {
     private static final int TIMEOUT_SECONDS = 2;
     private static final int FIELDS = 7;
+
+    /** Debian and systemd give this id to no account. Other processes of the user nobody could inspect one of that user. */
+    private static final String UNASSIGNED_ID = "65533";
 
     /**
      * Looks up a name or a number.
@@ -61,6 +66,26 @@ public record Account(String name, String uid, String gid, String home) {
                 "--reuid=" + uid,
                 "--regid=" + gid,
                 "--init-groups",
+                "--");
+    }
+
+    /**
+     * What has to precede a command that reads untrusted data of a unit, so that it runs as the unit's user, but never as root.
+     *
+     * @param user empty for the user of the keeper
+     */
+    public static List<String> unprivilegedPrefix(Optional<String> user) throws IOException {
+        if (!UserIds.keeperIsRoot()) {
+            return List.of();
+        }
+        Optional<Account> account = user.isPresent() ? Optional.of(named(user.get())) : Optional.empty();
+        Optional<Account> other = account.filter(each -> each.id() != UserIds.ROOT);
+        return List.of(
+                Launcher.systemProgram("setpriv").toString(),
+                "--reuid=" + other.map(Account::uid).orElse(UNASSIGNED_ID),
+                "--regid=" + other.map(Account::gid).orElse(UNASSIGNED_ID),
+                "--clear-groups",
+                "--no-new-privs",
                 "--");
     }
 

@@ -132,9 +132,11 @@ public final class Processes {
         return figure("vmstat", OOM_KILLS);
     }
 
-    /** The memory that is available for a new process, in bytes; 0 if unknown. */
+    /** The memory that host and cgroup have left for a new process, in bytes; 0 if unknown. */
     public long availableMemory() {
-        return figure("meminfo", AVAILABLE) << KIB_BITS;
+        return Math.min(
+                figure("meminfo", AVAILABLE) << KIB_BITS,
+                CgroupMemory.room(PROC.resolve("self")).orElse(Long.MAX_VALUE));
     }
 
     private static long figure(String file, String label) {

@@ -45,6 +45,7 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
     private final ProcessDriver driver;
     private final UnitSecrets secrets;
     private final ProbeFindings findings;
+    private final MemorySampler memory;
     private Manifest observed;
     private UnitProbes probes;
     private @Nullable CompletableFuture<Boolean> connections;
@@ -65,6 +66,7 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
         this.driver = new ProcessDriver(process, secrets, context);
         this.secrets = secrets;
         this.findings = new ProbeFindings(process.phase());
+        this.memory = new MemorySampler(context.workers());
         this.observed = process.manifest();
         this.probes = new UnitProbes(observed, driver::setUpProbe, context);
     }
@@ -119,6 +121,10 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
             machine.timedOut(process, now());
         } else {
             report(MemoryWatch::poll);
+            process.id()
+                    .filter(id -> process.isServing() && observed.memoryLimit().isPresent())
+                    .flatMap(id -> memory.poll(id, now()))
+                    .ifPresent(bytes -> machine.measured(process, bytes, now()));
             process.id()
                     .filter(id -> driver.knowsEnvironment())
                     .ifPresent(id -> probes.probe(process.phase(), id, process.ports(), now(), this));

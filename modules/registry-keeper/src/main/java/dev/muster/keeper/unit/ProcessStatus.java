@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit;
 
+import java.time.Duration;
+import java.time.Instant;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.muster.config.Values;
@@ -17,9 +19,12 @@ import java.util.Optional;
 
 /** Adds the fields that only a unit with a process has to its status. Stateless. */
 final class ProcessStatus {
+    /** By then the watch has found a JVM below a script. */
+    private static final Duration JVM_SEARCH = Duration.ofSeconds(5);
+
     private ProcessStatus() {}
 
-    static void addTo(JsonObject status, UnitStateMachine machine, Manifest loaded, long hostBytes) {
+    static void addTo(JsonObject status, UnitStateMachine machine, Manifest loaded, long hostBytes, Instant now) {
         UnitProcess serving = machine.serving();
         boolean runs = serving.phase() != Phase.DOWN;
         status.addProperty(
@@ -44,6 +49,13 @@ final class ProcessStatus {
                 Optional.ofNullable(serving.reported().memoryIncident())
                         .map(name -> loaded.unit() + "." + name)
                         .orElse(""));
+        loaded.memoryLimit().ifPresent(limit -> status.addProperty("memoryLimitBytes", limit));
+        status.addProperty(
+                "capHasNoEffect",
+                loaded.memory().capBytes().isPresent()
+                        && serving.isServing()
+                        && serving.jvm().process().isEmpty()
+                        && now.isAfter(serving.since().plus(JVM_SEARCH)));
         status.add("sizes", sizes(serving, machine.grownSizes(), hostBytes));
         machine.processes().stream().skip(1).forEach(other -> {
             JsonObject second = new JsonObject();

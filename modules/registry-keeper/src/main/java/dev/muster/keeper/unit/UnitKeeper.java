@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit;
 
+import java.util.TreeMap;
 import com.google.gson.JsonObject;
 import dev.muster.client.InstanceStatus;
 import dev.muster.keeper.incident.Incident;
@@ -61,6 +62,7 @@ final class UnitKeeper implements Unit {
     private final UnitDeployer deployer;
     private final BeforeCommand before;
     private final UnrecordedProcesses unrecorded;
+    private final PendingDumps dumps;
     private final Map<UnitProcess, ProcessObserver> observers = new HashMap<>();
     private boolean mayStart;
 
@@ -74,6 +76,7 @@ final class UnitKeeper implements Unit {
         this.registry = registry;
         this.file = UnitFile.open(context.data().resolve("units"), manifest.unit());
         this.unrecorded = new UnrecordedProcesses(manifest.unit(), context);
+        this.dumps = new PendingDumps(context.analyzer());
         Processes host = context.processes();
         this.machine = new UnitStateMachine(
                 manifest,
@@ -215,7 +218,7 @@ final class UnitKeeper implements Unit {
                 instances(serving).problem().orElse(""),
                 routes.states(),
                 now());
-        ProcessStatus.addTo(status, machine, manifest(), context.processes().totalMemory());
+        ProcessStatus.addTo(status, machine, manifest(), context.processes().totalMemory(), now());
         instances(serving).listedKey().ifPresent(key -> {
             status.addProperty("namespace", key.namespace());
             status.addProperty("service", key.service());
@@ -279,6 +282,8 @@ final class UnitKeeper implements Unit {
         before.poll(machine.conditions().preparation().orElse(null), now());
         routes.tick();
         act();
+        dumps.analyseDue(machine.processes())
+                .forEach(analysis -> whenDone(analysis, report -> report.map(this::incident).ifPresent(this::record)));
     }
 
     private void observe() {
@@ -399,7 +404,7 @@ final class UnitKeeper implements Unit {
                     observer(diagnose.process())
                             .diagnose(diagnose)
                             .exceptionally(failure -> "the bundle is incomplete: " + failure.getMessage()),
-                    diagnose.done());
+                    diagnose.done().andThen(summary -> dumps.add(diagnose)));
         }
     }
 
@@ -501,8 +506,11 @@ final class UnitKeeper implements Unit {
     }
 
     private Incident incident(Action.RecordIncident action) {
-        UnitProcess serving = machine.serving();
-        return instances(serving).incident(action.type(), unit() + "." + action.name(), secrets.hideIn(action.text()));
+        Map<String, String> fields = new TreeMap<>(action.fields());
+        fields.replaceAll((name, value) -> secrets.hideIn(value));
+        return instances(machine.serving())
+                .incident(action.type(), unit() + "." + action.name(), secrets.hideIn(action.text()))
+                .withFields(fields);
     }
 
     private void record(Incident incident) {

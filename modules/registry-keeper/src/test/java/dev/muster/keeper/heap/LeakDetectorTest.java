@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.heap;
 
+import java.util.function.Predicate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Optional;
@@ -18,6 +19,7 @@ final class LeakDetectorTest {
     private long max = 256 << 20;
     private DoubleUnaryOperator garbage = second -> 0;
     private DoubleUnaryOperator softReferences = second -> 500;
+    private Predicate<LeakDetector.Leak> awaited = leak -> true;
     private long pauseMillis = 200;
     private int histograms;
 
@@ -148,18 +150,32 @@ final class LeakDetectorTest {
     }
 
     @Test
-    void histogramAlsoNamesTheLargestClassOutsideTheJdkUnlessThatIsTiny() {
-        String jdk = "1: 9 2097152 [B (java.base@25)\n".repeat(6);
+    void classThatGrewMostIsOneOfTheProgramUnlessThatHardlyGrew() {
+        String histogram = "1: %d 9 [B (java.base@25)\n2: %d 9 shop.Line\n3: 90000 9 shop.Steady\n";
+        ClassCounts before = new ClassCounts(histogram.formatted(1_000, 1_000));
 
-        assertThat(largest(jdk + "7: 5 40960 shop.Line\n8: 5 20480 shop.Order (shop@1)\n"))
-                .endsWith("byte[] 2 MB; next outside the JDK: shop.Line 40 KB");
-        assertThat(largest(jdk + "7: 5 2048 shop.Line\n")).endsWith("byte[] 2 MB");
-        assertThat(largest("1: 5 4194304 shop.Order\n" + jdk + "8: 5 40960 shop.Line\n"))
-                .isEqualTo("largest classes: shop.Order 4 MB, byte[] 2 MB, byte[] 2 MB");
+        assertThat(new ClassCounts(histogram.formatted(9_000, 3_000)).grownMostSince(before)).contains("shop.Line");
+        assertThat(new ClassCounts(histogram.formatted(9_000, 1_200)).grownMostSince(before)).contains("byte[]");
+        assertThat(new ClassCounts(histogram.formatted(1_050, 900)).grownMostSince(before)).isEmpty();
     }
 
-    private static String largest(String histogram) {
-        return ClassHistogram.parse(histogram).orElseThrow().largest();
+    @ParameterizedTest
+    @ValueSource(ints = {60, 120, 400})
+    void cacheThatLevelsOffIsNeverCertainAndItsReportEnds(int seconds) {
+        awaited = leak -> !leak.mayLevelOff();
+
+        assertThat(firstReport(second -> Math.min(0.85, 0.1 + 0.9 * second / seconds))).isEmpty();
+        assertThat(detector.leak()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {90, 120, 400})
+    void leakBecomesCertainBeforeTheHeapIsFull(int seconds) {
+        awaited = leak -> !leak.mayLevelOff();
+
+        int second = firstReport(time -> 0.1 + 0.9 * time / seconds).orElseThrow();
+
+        assertThat(0.1 + 0.9 * second / seconds).isBetween(0.88, 0.92);
     }
 
     private OptionalInt firstReport(DoubleUnaryOperator live) {
@@ -174,7 +190,7 @@ final class LeakDetectorTest {
                         new ClassHistogram((long) (level * max), (long) softReferences.applyAsDouble(second), "");
                 detector.measured(Optional.of(histogram), sample(second, level, ++histograms), pauseMillis);
             }
-            if (detector.leak().isPresent()) {
+            if (detector.leak().filter(awaited).isPresent()) {
                 return OptionalInt.of(second);
             }
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.memory;
 
+import dev.muster.keeper.heap.LeakDetector;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
@@ -54,7 +55,7 @@ final class ErrorLedgerTest {
     void leakIsRepeatedEveryThirtySeconds() {
         int reports = 0;
         for (millis = 0; millis < 90_000; millis += 500) {
-            ledger.reportLeak("grew", () -> "");
+            ledger.reportLeak(new LeakDetector.Leak("grew", false), () -> "");
             reports += take().errors().size();
         }
         assertThat(reports).isEqualTo(3);

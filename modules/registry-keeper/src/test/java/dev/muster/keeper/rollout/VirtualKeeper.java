@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.rollout;
 
+import dev.muster.keeper.analysis.DumpAnalyzer;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.ServiceView;
@@ -59,6 +60,7 @@ final class VirtualKeeper implements KeeperContext.RegistryAccess, AutoCloseable
         journal = IncidentJournal.open(data);
         UnfinishedIncidents.settle(journal, data.resolve("units"));
         Processes processes = new Processes(boot);
+        IncidentArchive archive = IncidentArchive.open(data.resolve("bundles"), ArchiveBounds.DEFAULT, () -> now);
         KeeperContext context = new KeeperContext(
                 data,
                 this::readClock,
@@ -71,7 +73,8 @@ final class VirtualKeeper implements KeeperContext.RegistryAccess, AutoCloseable
                 (target, ports, timeout, setup) -> CompletableFuture.completedFuture(ProbeOutcome.PASSED),
                 new PortAllocator(22_000, 22_999),
                 journal,
-                IncidentArchive.open(data.resolve("bundles"), ArchiveBounds.DEFAULT, () -> now),
+                archive,
+                new DumpAnalyzer(archive, () -> 0),
                 incident -> {},
                 new LogGuard(data.resolve("log-links"), 1 << 20),
                 new TreeMap<>(),

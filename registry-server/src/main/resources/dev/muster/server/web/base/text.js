@@ -24,6 +24,10 @@ const DATE_AND_TIME = {
 /** @param {number | bigint} value */
 export const number = (value) => value.toLocaleString('en');
 
+/** @param {number} amount */
+export const size = (amount) =>
+  amount < 2 ** 20 ? `${(amount / 2 ** 10).toFixed(1)} KiB` : `${(amount / 2 ** 20).toFixed(1)} MiB`;
+
 /**
  * 1 instance, 2 instances, 1,000 instances.
  * @param {number} amount

@@ -13,10 +13,10 @@ export const INCIDENTS = new Map(
     process_ready_again: 'is ready again',
     crash_loop_backoff: 'ended again, its next start is delayed',
     gave_up: 'given up after too many restarts',
-    memory_error_with_restart_before: 'ran out of memory, is replaced by a larger process',
-    memory_error_with_restart_after: 'replaced by a larger process',
-    memory_error_without_restart: 'ran out of memory, gets no larger size',
-    memory_diagnosed: 'bundle of a memory error saved',
+    memory_error_with_restart_before: 'short of memory, is replaced',
+    memory_error_with_restart_after: 'result of the replacement',
+    memory_error_without_restart: 'short of memory, is not replaced',
+    memory_diagnosed: 'memory analysed',
     manifest_invalid: 'invalid manifest',
     unrecorded_process: 'unrecorded process stopped',
     routes_kept_back: 'proxy refused new routes',
@@ -31,8 +31,18 @@ export const INCIDENTS = new Map(
 /** The types of events from keepers and about them. */
 export const KEEPER_EVENTS = 'client,client-interrupted,keeper-lost,keeper-back';
 
+/** The fields of an incident, and the marker by which a keeper recognizes its events: time, id and position in its journal. */
+const ENDING = /(?: \{([^\s{}]+)\})? \[\d{4}-\S+Z (\S+) \S+#\d+\]/;
+
+/** @param {string} text */
+export const withoutMarker = (text) => text.replace(ENDING, '');
+
 /**
- * Removes the marker by which a keeper recognizes its own events: time, id and position in its journal.
- * @param {string} text
+ * The parts of the text of an incident, which begins with the name of its unit.
+ * @param {string} cause
  */
-export const withoutMarker = (text) => text.replace(/ \[\d{4}-\S+Z \S+ \S+#\d+\]/, '');
+export function parseCause(cause) {
+  const [, fields, id = ''] = ENDING.exec(cause) ?? [];
+  const [unit, ...text] = withoutMarker(cause).split(':');
+  return { unit, text: text.join(':').trim(), id, fields: Object.fromEntries(new URLSearchParams(fields)) };
+}

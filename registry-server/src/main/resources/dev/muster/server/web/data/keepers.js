@@ -5,19 +5,16 @@ import { instanceName } from '../base/text.js';
 import { INSTANCE_EVENTS, newestEvents } from './event-log.js';
 import { explain } from './explanation.js';
 import { listLosses } from './fleet.js';
-import { INCIDENTS, KEEPER_EVENTS } from './incidents.js';
+import { INCIDENTS, KEEPER_EVENTS, parseCause } from './incidents.js';
 import { isLost, isRecent, rankOf } from './reasons.js';
 /** @import { Explanation, LogEvent } from '../types.js' */
 
 /** @typedef {Explanation & {givenUp: LogEvent[], units: LogEvent[], isComplete: boolean}} Keeper */
 
-const KEEPERS = { namespace: 'muster', service: 'keeper' };
+export const KEEPERS = { namespace: 'muster', service: 'keeper' };
 
-/**
- * The text of an incident begins with the name of its unit.
- * @param {LogEvent} incident
- */
-export const unitOf = ({ cause }) => cause.split(':')[0];
+/** @param {LogEvent} incident */
+export const unitOf = ({ cause }) => parseCause(cause).unit;
 
 /** @type {(newestFirst: LogEvent[], nameOf: (event: LogEvent) => string) => LogEvent[]} */
 const newestOfEach = (newestFirst, nameOf) => [

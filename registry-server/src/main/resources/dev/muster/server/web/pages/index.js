@@ -15,6 +15,7 @@ import * as quota from './quota.js';
 import * as service from './service.js';
 import * as services from './services.js';
 import * as sites from './sites.js';
+import * as unit from './unit.js';
 /** @import { Page, Route } from '../types.js' */
 
 /**
@@ -36,6 +37,9 @@ const PAGES = new Map(Object.values(MENU).flatMap((pages) => Object.entries(page
 export function pageOf({ segments: [name = '', ...rest], parameters }) {
   if (name === 'services' && rest.length >= 2) {
     return rest.length === 2 ? service : instance;
+  }
+  if (name === 'keepers' && rest.length === 2) {
+    return unit;
   }
   if (name === 'hosts' && parameters.host) {
     return host;

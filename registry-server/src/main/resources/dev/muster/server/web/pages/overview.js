@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What an operator needs first: totals, losses by cause, the worst services and hosts, and the nodes. */
+/** What an operator needs first: totals, losses by cause, incidents, the worst services and hosts, and the nodes. */
 import { html } from '../base/html.js';
 import { worstOf } from '../base/order.js';
 import { link } from '../base/route.js';
@@ -12,9 +12,11 @@ import { attempt } from '../data/api.js';
 import { listHosts, listServices, summarize } from '../data/fleet.js';
 import { lastLeaderChange } from '../data/leader-changes.js';
 import { listMaintenance } from '../data/maintenance.js';
+import { readIncidents } from '../data/unit-incidents.js';
 import { Card, Empty, Total } from '../parts/blocks.js';
 import { CONDITION, SERVICE, SERVING, STRIPS, serviceName, severityOf, troubleOf } from '../parts/fleet-columns.js';
 import { NamespaceSelect } from '../parts/fleet-list.js';
+import { RecentIncidents } from '../parts/incidents.js';
 import { HostLink, Level, Link, Literal } from '../parts/inline.js';
 import { LossRow, lastLossOf } from '../parts/losses.js';
 import { MaintenanceRow } from '../parts/maintenance.js';
@@ -35,7 +37,7 @@ export const showsContext = true;
 
 /** @param {Route} route */
 export async function load({ parameters: { namespace } }) {
-  const [own, services, hosts, changes, plans] = await Promise.all([
+  const [own, services, hosts, changes, plans, incidents] = await Promise.all([
     // The context has the totals of all namespaces.
     namespace ? summarize(namespace) : undefined,
     listServices({ namespace, pageSize: SHOWN_SERVICES, stripSeconds: 3_600 }),
@@ -43,8 +45,9 @@ export async function load({ parameters: { namespace } }) {
     attempt(lastLeaderChange()),
     // Nodes of older releases do not know the call.
     attempt(listMaintenance(LISTED_MAINTENANCE)),
+    attempt(readIncidents(namespace ? { namespace } : {})),
   ]);
-  return { own, services, hosts, changes, plans: plans.value };
+  return { own, services, hosts, changes, plans: plans.value, incidents };
 }
 
 /** @type {Page['filters']} */
@@ -180,7 +183,8 @@ const tile = (host) =>
 </a>`;
 
 /** @type {View<typeof load>} */
-export function view({ own, services, hosts, changes, plans }, { parameters: { namespace } }, { fleet, cluster }) {
+export function view(data, { parameters: { namespace } }, { fleet, cluster }) {
+  const { own, services, hosts, changes, plans, incidents } = data;
   const summary = own ?? (fleet.error && !cluster.error ? undefined : fleet.value);
   /** @type {(page: string, shown: number, listing: Listing) => unknown} */
   const all = (
@@ -195,6 +199,7 @@ export function view({ own, services, hosts, changes, plans }, { parameters: { n
       <div class="stack">
         ${summary && silence(summary, hosts.hosts)}
         ${summary && losses(summary, namespace)}
+        ${RecentIncidents(incidents)}
         ${plans && maintenance(plans, namespace)}
         <${Card} title="Services" tools=${all('services', SHOWN_SERVICES, services)}>
           ${

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The memory quota, and what fills it. */
 import { html } from '../base/html.js';
-import { number, shortName } from '../base/text.js';
+import { number, shortName, size } from '../base/text.js';
 import { get } from '../data/api.js';
 import { Card, Facts } from '../parts/blocks.js';
 import { Badge, Link, Literal } from '../parts/inline.js';
@@ -24,10 +24,6 @@ export const title = () => 'Quota';
  *   kinds: KindUse[], namespaces: NamespaceUse[], largestServices: ServiceUse[], principals: PrincipalUse[]}>}
  */
 export const load = () => get('v1/quota');
-
-/** @param {number} bytes */
-const size = (bytes) =>
-  bytes < 2 ** 20 ? `${(bytes / 2 ** 10).toFixed(1)} KiB` : `${(bytes / 2 ** 20).toFixed(1)} MiB`;
 
 /** @type {(used: number, quota: number) => unknown} */
 function fullness(used, quota) {

@@ -9,9 +9,11 @@ import { explainSome, remarkOf } from '../data/explanation.js';
 import { listLanes, listLosses, listServices } from '../data/fleet.js';
 import { byTrouble, isLost, nextStep, stateOf } from '../data/reasons.js';
 import { siteOf } from '../data/sites.js';
+import { readIncidents } from '../data/unit-incidents.js';
 import { Card, Empty, ErrorMessage, Facts } from '../parts/blocks.js';
 import { Choice } from '../parts/field.js';
 import { CONDITION, SERVING, nameChips, serviceName } from '../parts/fleet-columns.js';
+import { RecentIncidents } from '../parts/incidents.js';
 import { Badge, Chips, HostLink, Level, Link, Literal, Time } from '../parts/inline.js';
 import { InstanceActions, isChangeable } from '../parts/instance-actions.js';
 import { ACKNOWLEDGED, Acknowledge, isAcknowledged } from '../parts/losses.js';
@@ -53,17 +55,18 @@ export async function load({ segments: [, namespace, service], parameters }) {
   const { at, seconds = '3600', pageToken, find, former } = parameters;
   const name = { namespace, service };
   const to = endOfLanes(timeOf(at), 1_000 * Number(seconds));
-  const [lines, { services, revision }, lost, history] = await Promise.all([
+  const [lines, { services, revision }, lost, history, incidents] = await Promise.all([
     attempt(explainSome({ ...name, at, limit: find || former ? undefined : LOADED_INSTANCES })),
     listServices(name),
     listLosses({ ...name, all: true }),
     attempt(listLanes(service, { namespace, seconds, to, troubleFirst: true, pageSize: SHOWN_LANES, pageToken })),
+    attempt(readIncidents(name)),
   ]);
   // If only the past is not available, the user can choose another time.
   if (lines.error && !at) {
     throw lines.error;
   }
-  return { name, lines, summary: services.at(0), revision, lost, history };
+  return { name, lines, summary: services.at(0), revision, lost, history, incidents };
 }
 
 /** @param {Row} row */
@@ -172,7 +175,7 @@ function Headline({ summary, revision }) {
 }
 
 /** @type {View<typeof load>} */
-export function view({ name, lines, summary, revision, lost, history }, { parameters: { at } }) {
+export function view({ name, lines, summary, revision, lost, history, incidents }, { parameters: { at } }) {
   const time = timeOf(at);
   const serving = count(lines.value?.inLookup ?? 0, 'instance');
   const heading = at
@@ -183,6 +186,7 @@ export function view({ name, lines, summary, revision, lost, history }, { parame
   return html`
     ${summary && MaintenanceNotice(summary)}
     ${summary && Headline({ summary, revision })}
+    ${RecentIncidents(incidents)}
     <${Card} title="History" tools=${tools}>
       <${ErrorMessage} error=${history.error} />
       ${history.value && Lanes({ history: history.value, at: time, onSelect: showMoment })}

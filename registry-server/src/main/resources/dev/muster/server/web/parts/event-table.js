@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { html } from '../base/html.js';
 import { words, zonedTime, withSeconds } from '../base/text.js';
-import { INCIDENTS, withoutMarker } from '../data/incidents.js';
+import { INCIDENTS, parseCause, withoutMarker } from '../data/incidents.js';
 import { subjectOf } from '../data/maintenance.js';
+import { holderOf, memoryCause } from '../data/unit-incidents.js';
 import { Empty } from './blocks.js';
 import { InstanceLink, Level, Link, Literal } from './inline.js';
 import { ScopeLink } from './maintenance.js';
@@ -94,6 +95,21 @@ function remarkOf({ type, maintenance }) {
   return maintenance && type !== 'maintenance-ended' && `during the maintenance of ${subjectOf(maintenance)}`;
 }
 
+/**
+ * A report of a keeper leads to the page of its unit, and begins with a sentence if it has the fields for one.
+ * @param {LogEvent} event
+ */
+function incidentOf({ kind, cause, session }) {
+  const { unit, text, id, fields } = parseCause(cause);
+  const summary = fields.kind ? `${memoryCause(fields)}.` : holderOf(fields);
+  return (
+    INCIDENTS.has(kind) &&
+    id &&
+    html`${Link({ to: ['keepers', String(session), unit], text: unit })}: <${Literal} text=${summary || text} />
+    ${summary && html`<span class="hint"><${Literal} text=${text} /></span>`}`
+  );
+}
+
 /** @param {{events: LogEvent[], isOfOneInstance?: boolean}} props */
 export function EventTable({ events, isOfOneInstance }) {
   const open = events.filter(isUpdate).slice(0, OPEN_UPDATES);
@@ -110,7 +126,7 @@ export function EventTable({ events, isOfOneInstance }) {
       title: 'Details',
       style: 'why',
       cell: (event) => [
-        Literal({ text: [causeOf(event), remarkOf(event)].filter(Boolean).join(', ') }),
+        incidentOf(event) || Literal({ text: [causeOf(event), remarkOf(event)].filter(Boolean).join(', ') }),
         isUpdate(event) && html`<${Update} event=${event} isOpen=${open.includes(event)} />`,
       ],
     },

@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.leaking;
 
+import java.util.HashMap;
+import java.util.Map;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A service whose leak a request switches on, so that the next process has none. Thread-safe. */
+/**
+ * A service whose leak a request switches on, so that the next process has none. The system property {@code orders.leak} makes each
+ * process leak, and has the seconds until its heap is full. {@code orders.place} is "bean", "static" or "thread". Thread-safe.
+ */
 final class Orders {
     private static final int MEGABYTE = 1 << 20;
     private static final int ORDER_BYTES = 4096;
@@ -17,10 +22,14 @@ final class Orders {
     /** Large, so that other threads mostly find memory: a JVM has stack traces only for its first few errors. */
     private static final int CHUNK_MEGABYTES = 4;
 
+    private static final Map<Long, byte[]> BY_NUMBER = new HashMap<>();
+    private static final ThreadLocal<List<byte[]>> OF_THREAD = ThreadLocal.withInitial(ArrayList::new);
+
     private final List<byte[]> kept = new ArrayList<>();
     private final List<byte[]> buffers = new ArrayList<>();
     private double ordersPerNano;
     private long leakStart;
+    private long leaked;
 
     /** Returns the body of the response. Only the path {@code /} leaks. */
     String answer(String path, String query) {
@@ -59,9 +68,17 @@ final class Orders {
 
     /** The leak follows the clock, so that its speed does not depend on the number of calls. */
     private synchronized String order() {
+        Long seconds = Long.getLong("orders.leak");
+        if (ordersPerNano == 0 && seconds != null) {
+            leakWithin(Duration.ofSeconds(seconds));
+        }
         double due = (System.nanoTime() - leakStart) * ordersPerNano;
-        while (kept.size() < due) {
-            kept.add(new byte[ORDER_BYTES]);
+        for (; leaked < due; leaked++) {
+            switch (System.getProperty("orders.place", "bean")) {
+                case "static" -> BY_NUMBER.put(leaked, new byte[ORDER_BYTES]);
+                case "thread" -> OF_THREAD.get().add(new byte[ORDER_BYTES]);
+                default -> kept.add(new byte[ORDER_BYTES]);
+            }
         }
         return "ok";
     }

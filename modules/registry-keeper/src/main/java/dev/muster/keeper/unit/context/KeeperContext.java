@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit.context;
 
+import dev.muster.keeper.analysis.DumpAnalyzer;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.ServiceView;
@@ -46,6 +47,7 @@ import org.slf4j.LoggerFactory;
  * @param ports allocates ports for units
  * @param journal the journal of incidents
  * @param archive the archive of diagnostics bundles
+ * @param analyzer analyses the heap dumps in that archive
  * @param onIncident is called after each new incident in the journal
  * @param logs guards the logs of running processes
  * @param proxies the routes of each unit
@@ -67,6 +69,7 @@ public record KeeperContext(
         PortAllocator ports,
         IncidentJournal journal,
         IncidentArchive archive,
+        DumpAnalyzer analyzer,
         Consumer<Incident> onIncident,
         LogGuard logs,
         Map<String, Routes> proxies,

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit.healing;
 
+import dev.muster.keeper.memory.MemoryErrorKind;
+import org.jspecify.annotations.Nullable;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Overlap;
 import dev.muster.keeper.memory.ErrorCounts;
@@ -21,12 +23,14 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Decides whether a memory error leads to a replacement, and with which size. Each size has its own budget. No I/O; not thread-safe. */
+/**
+ * Decides whether a memory error leads to a replacement, and with which size. Each size has its own budget. Budget and cap limit only the
+ * growth: a leak that is seen in time, and an exceeded limit, get a new process of the same size. No I/O; not thread-safe.
+ */
 public final class MemoryHealing {
     private static final Duration QUIET_PERIOD = Duration.ofHours(1);
     private static final int BASE_36 = 36;
@@ -41,6 +45,8 @@ public final class MemoryHealing {
     private final GrownSizes grown;
     private final Map<MemoryOption, Budget> budgets = new EnumMap<>(MemoryOption.class);
     private final RefusedErrors refusals;
+    private final MinimumDistance distance = new MinimumDistance();
+    private @Nullable LimitWatch limit;
 
     public MemoryHealing(
             Supplier<Manifest> inForce,
@@ -97,17 +103,31 @@ public final class MemoryHealing {
         refusals.renew();
     }
 
-    /** Raises the size and announces a replacement, or reports why there is none. */
+    /** Takes a measurement of the resident memory, and returns an error if the process has stayed above its limit. */
+    public Optional<MemoryError> measured(UnitProcess process, long bytes, Instant now) {
+        LimitWatch watch = limit != null && limit.watches(process) ? limit : new LimitWatch(process, now);
+        limit = watch;
+        return process.manifest().memoryLimit().flatMap(most -> watch.measured(bytes, most, now));
+    }
+
+    /** Announces a replacement, if possible with a larger size, or reports why there is none. */
     public Optional<Replacement> decide(UnitProcess process, MemoryError error, Instant now) {
         Optional<String> obstacle = obstacle(process);
+        if (error.kind() == MemoryErrorKind.LIMIT) {
+            return decideAtLimit(process, error, obstacle, now);
+        }
         boolean isOptional = error.early() && inForce.get().memory().early().isEmpty();
         if ((error.early() && !inForce.get().replacesEarly()) || (isOptional && obstacle.isPresent())) {
             return Optional.empty();
         }
+        boolean servesOn = error.kind() == MemoryErrorKind.STACK && process.phase() == Phase.READY && obstacle.isPresent();
         int used = MemoryOption.forError(error.kind())
                 .map(budgets::get)
                 .map(Budget::used)
                 .orElse(0);
+        if (servesOn && hasLargerStackWaiting(process)) {
+            return Optional.empty();
+        }
         MemoryGrowth growth = growth(process, error, used, obstacle.isEmpty());
         if (process.phase() == Phase.HUNG && obstacle.isEmpty() && growth instanceof MemoryGrowth.Refused) {
             // The process is killed in any case, which frees its memory.
@@ -115,30 +135,69 @@ public final class MemoryHealing {
             growth = growth(process, error, used, false);
         }
         if (growth instanceof MemoryGrowth.Refused refusal) {
-            if (!isOptional) {
-                refusals.add(process, error, refusal, () -> newName(now), now);
-            }
-            return Optional.empty();
+            Optional<Long> heap = process.size(MemoryOption.HEAP);
+            return error.early() && obstacle.isEmpty() && heap.isPresent()
+                    ? replaceAtSameSize(process, error, heap.get(), obstacle, now)
+                    : refuse(process, error, refusal, now);
         }
         MemoryGrowth.Grown next = (MemoryGrowth.Grown) growth;
-        refusals.replaced(error.kind());
         budgets.put(next.option(), new Budget(used + 1, now));
         grown.yieldTo(process);
         grown.grow(next.option(), next.toBytes(), process);
         grown.yieldTo(inForce.get());
-        return Optional.of(announce(process, error, next, used + 1, obstacle, now));
+        String change = next.option().option(next.toBytes()) + " instead of " + next.option().option(next.fromBytes())
+                + ", " + (used + 1) + " of " + inForce.get().memory().restarts();
+        if (servesOn) {
+            String text = obstacle.orElseThrow() + ", and passes its probes; its next start gets " + change;
+            return refuse(process, error, new MemoryGrowth.Refused(MemoryGrowth.Reason.NO_OVERLAP, text), now);
+        }
+        return Optional.of(announce(process, error, Optional.of(next), change, obstacle, now));
+    }
+
+    private boolean hasLargerStackWaiting(UnitProcess process) {
+        return grown.sizes().getOrDefault(MemoryOption.STACK, 0L)
+                > process.size(MemoryOption.STACK).orElse(Long.MAX_VALUE);
+    }
+
+    private Optional<Replacement> decideAtLimit(UnitProcess process, MemoryError error, Optional<String> obstacle, Instant now) {
+        LimitWatch watch = limit;
+        if (watch == null || !watch.watches(process)) {
+            return Optional.empty();
+        }
+        Optional<MemoryGrowth.Refused> refusal =
+                inForce.get().memory().restarts() == 0 ? Optional.of(MemorySizing.SWITCHED_OFF) : watch.futility();
+        return refusal.isPresent()
+                ? refuse(process, error, refusal.get(), now)
+                : replaceAtSameSize(process, error, watch.startBytes(), obstacle, now);
+    }
+
+    /** {@code neededBytes} is the memory of the new process. */
+    private Optional<Replacement> replaceAtSameSize(
+            UnitProcess process, MemoryError error, long neededBytes, Optional<String> obstacle, Instant now) {
+        Optional<MemoryGrowth.Refused> refusal = distance.refusal(now)
+                .or(() -> obstacle.isPresent()
+                        ? Optional.empty()
+                        : sizing().lackOfRoom(neededBytes, host.availableMemory().getAsLong()));
+        if (refusal.isPresent()) {
+            return refuse(process, error, refusal.get(), now);
+        }
+        distance.replacing(process, now);
+        // Otherwise a lasting leak would get a new budget, and a larger heap, each hour.
+        MemoryOption.forError(error.kind())
+                .ifPresent(option -> budgets.computeIfPresent(option, (same, budget) -> new Budget(budget.used(), now)));
+        return Optional.of(announce(process, error, Optional.empty(), "the size stays", obstacle, now));
+    }
+
+    private Optional<Replacement> refuse(UnitProcess process, MemoryError error, MemoryGrowth.Refused refusal, Instant now) {
+        refusals.add(process, error, refusal, () -> newName(now), now);
+        return Optional.empty();
     }
 
     private MemoryGrowth growth(UnitProcess process, MemoryError error, int used, boolean overlaps) {
         long freed = overlaps || process.phase() == Phase.DOWN
                 ? 0
                 : process.size(MemoryOption.HEAP).orElse(0L);
-        Manifest.Memory policy = inForce.get().memory();
-        Map<MemoryOption, Long> caps = new EnumMap<>(MemoryOption.class);
-        policy.capBytes().ifPresent(cap -> Stream.of(MemoryOption.values()).forEach(option -> caps.put(option, cap)));
-        MemorySizing sizing = new MemorySizing(
-                new MemoryPolicy(policy.growthPercent(), caps, policy.restarts(), MemoryPolicy.RESERVE_BYTES));
-        return sizing.next(
+        return sizing().next(
                 error.kind(),
                 process.options(),
                 process.jvm().sizes(),
@@ -146,25 +205,32 @@ public final class MemoryHealing {
                 host.availableMemory().getAsLong() + freed);
     }
 
+    private MemorySizing sizing() {
+        Manifest.Memory policy = inForce.get().memory();
+        Map<MemoryOption, Long> caps = new EnumMap<>(MemoryOption.class);
+        policy.capBytes().ifPresent(cap -> Stream.of(MemoryOption.values()).forEach(option -> caps.put(option, cap)));
+        return new MemorySizing(
+                new MemoryPolicy(policy.growthPercent(), caps, policy.restarts(), MemoryPolicy.RESERVE_BYTES));
+    }
+
     private Replacement announce(
             UnitProcess process,
             MemoryError error,
-            MemoryGrowth.Grown growth,
-            int number,
+            Optional<MemoryGrowth.Grown> growth,
+            String change,
             Optional<String> obstacle,
             Instant now) {
-        String from = growth.option().option(growth.fromBytes());
-        String to = growth.option().option(growth.toBytes());
+        refusals.replaced(error.kind());
+        MemoryIncident incident = MemoryIncident.of(newName(now), error, growth);
+        String beside = growth.isPresent() ? "a larger instance is started beside it" : "a new instance is started beside it";
         String method = process.phase() == Phase.DOWN
                 ? "it has ended, and its next start gets the new size"
                 : obstacle.map(why -> why + ", so it is stopped before it is started again")
-                        .orElse("a larger instance is started beside it");
-        Map<String, String> facts = new TreeMap<>(error.facts());
-        facts.put("from", from);
-        facts.put("to", to);
-        MemoryIncident incident = new MemoryIncident(newName(now), growth.option(), facts);
-        actions.accept(incident.begun(error.describe() + " (pid " + process.pid() + "); " + to + " instead of " + from
-                + ", " + number + " of " + inForce.get().memory().restarts() + "; " + method + error.evidenceClause()));
+                        .orElse(beside + (incident.isTentative() ? ", and gets the calls if the data grows on" : ""));
+        Map<String, String> fields = error.fields(process.exhaustedSize(error.kind()));
+        growth.ifPresent(next -> fields.put("next", Long.toString(next.toBytes())));
+        actions.accept(incident.begun(
+                error.describe() + " (pid " + process.pid() + "); " + change + "; " + method + error.evidenceClause(), fields));
         return new Replacement(incident, process, obstacle.isEmpty());
     }
 

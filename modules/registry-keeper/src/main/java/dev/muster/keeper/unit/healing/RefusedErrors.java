@@ -105,11 +105,13 @@ public final class RefusedErrors {
                 || (report.start != process.start() && !hasGivenUp.getAsBoolean())) {
             report = new Report(process.start(), error.kind(), refusal.reason(), names.get());
             reports.put(error.kind(), report);
+            Map<String, String> fields = error.fields(process.exhaustedSize(error.kind()));
+            fields.put("reason", refusal.reason().name());
             actions.accept(new Action.RecordIncident(
                     IncidentType.MEMORY_ERROR_WITHOUT_RESTART,
                     report.name,
                     refusal.reason() + ": " + refusal.text() + "; " + error.describe() + " (pid " + process.pid() + ")"
-                            + error.evidenceClause()));
+                            + error.evidenceClause(), fields));
         }
         // An exhaustion tells more than a lesser error that follows it.
         if (error.isExhaustion() || suspicionOf(process).isEmpty()) {

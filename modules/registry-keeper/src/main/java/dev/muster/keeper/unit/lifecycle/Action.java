@@ -12,8 +12,13 @@ public sealed interface Action {
      * Append an incident to the journal.
      *
      * @param name follows the unit in the incident's id: the number of a start, or the name of a bundle
+     * @param fields facts for programs
      */
-    record RecordIncident(IncidentType type, String name, String text) implements Action {}
+    record RecordIncident(IncidentType type, String name, String text, Map<String, String> fields) implements Action {
+        public RecordIncident(IncidentType type, String name, String text) {
+            this(type, name, text, Map.of());
+        }
+    }
 
     /**
      * Write the bundle of a process.

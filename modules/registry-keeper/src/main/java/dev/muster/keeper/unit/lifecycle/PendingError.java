@@ -47,6 +47,11 @@ public final class PendingError {
         }
     }
 
+    /** Adds an error that no watch of a JVM has found. */
+    public void add(MemoryError next, Instant now) {
+        add(List.of(next), seen, now);
+    }
+
     /** Whether the error is a reason not to wait any longer for the readiness of the process. */
     public boolean endsTheStart(Instant now) {
         return error != null && error.isExhaustion() && !now.isBefore(since.plus(PATIENCE_WITH_A_START));

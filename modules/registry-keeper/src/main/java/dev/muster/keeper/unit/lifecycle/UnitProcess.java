@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit.lifecycle;
 
+import dev.muster.keeper.memory.MemoryErrorKind;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.RunningManifest;
 import dev.muster.keeper.memory.JvmFacts;
@@ -320,6 +321,13 @@ public final class UnitProcess {
     /** The size in force. */
     public Optional<Long> size(MemoryOption option) {
         return options().size(option).or(() -> Optional.ofNullable(jvm.sizes().get(option)));
+    }
+
+    /** The size or the limit that an error of this kind has reached. */
+    public Optional<Long> exhaustedSize(MemoryErrorKind kind) {
+        return kind == MemoryErrorKind.LIMIT
+                ? manifest.memoryLimit()
+                : MemoryOption.forError(kind).flatMap(this::size);
     }
 
     // ---- facts from the host

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit.replacement;
 
+import dev.muster.keeper.memory.MemoryGrowth;
+import java.util.Optional;
 import dev.muster.keeper.memory.MemoryError;
 import dev.muster.keeper.memory.MemoryErrorKind;
 import dev.muster.keeper.memory.MemoryOption;
@@ -14,18 +16,46 @@ import java.util.TreeMap;
  * A memory error as the reason of a replacement, with the incidents that report it. Immutable. Part of the unit's file.
  *
  * @param name the name of the bundle, and the end of the incident's id
- * @param option the size that was too small
+ * @param option the size that was too small; the heap for an exceeded limit
  * @param facts for the description of the bundle
  */
 public record MemoryIncident(String name, MemoryOption option, Map<String, String> facts) implements ReplacementCause {
     private static final String THROWN_AT = "thrown_at";
+    private static final String OUTCOME = "outcome";
+    private static final String TENTATIVE = "tentative";
 
-    public Action begun(String text) {
-        return new Action.RecordIncident(IncidentType.MEMORY_ERROR_WITH_RESTART_BEFORE, name, text);
+    /** {@code growth} is empty for a replacement at the same size. */
+    public static MemoryIncident of(String name, MemoryError error, Optional<MemoryGrowth.Grown> growth) {
+        Map<String, String> facts = new TreeMap<>(error.facts());
+        growth.ifPresent(next -> {
+            facts.put("from", next.option().option(next.fromBytes()));
+            facts.put("to", next.option().option(next.toBytes()));
+        });
+        if (growth.isEmpty() && error.mayLevelOff()) {
+            facts.put(TENTATIVE, "true");
+        }
+        return new MemoryIncident(name, growth.map(MemoryGrowth.Grown::option).orElse(MemoryOption.HEAP), facts);
+    }
+
+    /**
+     * Whether the successor stands by until the data has grown beyond a cache that fits. A cache would fill each process of the same size
+     * in the same way, and a successor that starts only then could be too late.
+     */
+    public boolean isTentative() {
+        return facts.containsKey(TENTATIVE);
+    }
+
+    public Action begun(String text, Map<String, String> fields) {
+        return new Action.RecordIncident(IncidentType.MEMORY_ERROR_WITH_RESTART_BEFORE, name, text, fields);
     }
 
     /** After an early detection, takes time and place from the first error that the replacement has not prevented. */
     MemoryIncident followedBy(MemoryError error) {
+        if (isTentative() && (error.isExhaustion() || (error.early() && !error.mayLevelOff()))) {
+            Map<String, String> certain = new TreeMap<>(facts);
+            certain.remove(TENTATIVE);
+            return new MemoryIncident(name, option, certain).followedBy(error);
+        }
         if (error.early()
                 || error.kind() != MemoryErrorKind.HEAP
                 || !isEarly()
@@ -42,18 +72,29 @@ public record MemoryIncident(String name, MemoryOption option, Map<String, Strin
         return new Action.RecordIncident(
                 IncidentType.MEMORY_ERROR_WITH_RESTART_AFTER,
                 name,
-                "OK: pid " + next.pid() + " serves with "
-                        + next.size(option).map(option::option).orElse("its configured size")
+                "OK: pid " + next.pid() + " serves"
+                        + (MemoryErrorKind.LIMIT.name().equals(facts.get("kind"))
+                                ? ""
+                                : " with " + next.size(option).map(option::option).orElse("its configured size"))
                         + ", pid " + old.pid() + " is gone; bundle " + name
                         + lateError()
                         + old.failure()
                                 .map(end -> "; the end of the old process: " + end)
                                 .orElse("")
-                        + (diagnosis.isEmpty() ? "" : "; " + diagnosis));
+                        + (diagnosis.isEmpty() ? "" : "; " + diagnosis),
+                Map.of(OUTCOME, "replaced"));
+    }
+
+    Action unneeded(UnitProcess old) {
+        return new Action.RecordIncident(
+                IncidentType.MEMORY_ERROR_WITH_RESTART_AFTER,
+                name,
+                "OK: pid " + old.pid() + " serves on, because its data has levelled off; the new instance is stopped",
+                Map.of(OUTCOME, "unneeded"));
     }
 
     Action failed(String reason) {
-        return new Action.RecordIncident(IncidentType.MEMORY_ERROR_WITH_RESTART_AFTER, name, "FAILED: " + reason);
+        return new Action.RecordIncident(IncidentType.MEMORY_ERROR_WITH_RESTART_AFTER, name, "FAILED: " + reason, Map.of(OUTCOME, "failed"));
     }
 
     Action interrupted() {

@@ -17,6 +17,9 @@ public final class Replacement {
     static final int MAX_ATTEMPTS = 3;
     private static final Duration BACKOFF = Duration.ofSeconds(1);
 
+    /** A leak is reported if it would fill the heap within two minutes. */
+    static final Duration MAX_STANDBY = Duration.ofMinutes(3);
+
     // The time that the bundle may delay the end of the old process.
     private static final Duration BESIDE_SUCCESSOR = Duration.ofMinutes(6);
     private static final Duration HUNG_BESIDE_SUCCESSOR = Duration.ofMinutes(1);
@@ -105,6 +108,13 @@ public final class Replacement {
     /** Whether the successor starts beside the old process. */
     public boolean overlaps() {
         return overlaps;
+    }
+
+    /** Whether the old process keeps the calls for now; see {@link MemoryIncident#isTentative}. */
+    boolean isTentative() {
+        return old.phase() == Phase.READY
+                && !old.isStandby()
+                && incident().filter(MemoryIncident::isTentative).isPresent();
     }
 
     /** Whether a successor may be started, or switched to. */

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * from    to      when
  * WAIT    START   the successor after a memory error has failed, and the backoff has elapsed
  * DRAIN   WAIT    the successor fails its readiness probe, so the old process serves again
+ * SWITCH  (end)   the replacement is tentative, and the data of the old process has levelled off
  * SWITCH  STOP    the old process hangs
  * any     VERIFY  the old process exits
  * any     (end)   the successor fails for the last time, or an operator intervenes

@@ -211,8 +211,16 @@ public final class UnitProcesses {
                 successor = next;
             }
             case SWITCH -> {
-                Objects.requireNonNull(successor).takeOver(old);
-                old.retireWhenUnlisted(running.isDeployment(), now);
+                UnitProcess next = Objects.requireNonNull(successor);
+                if (!running.isTentative()) {
+                    next.takeOver(old);
+                    old.retireWhenUnlisted(running.isDeployment(), now);
+                } else if (!now.isBefore(next.since().plus(Replacement.MAX_STANDBY))) {
+                    actions.accept(running.incident().orElseThrow().unneeded(old));
+                    next.retire(now);
+                    finish();
+                    return;
+                }
             }
             case RETIRE -> {
                 if (running.isDeployment()) {

@@ -392,6 +392,13 @@ public final class UnitStateMachine {
         }
     }
 
+    /** The resident memory of a process that has a limit. */
+    public void measured(UnitProcess process, long bytes, Instant now) {
+        if (process == processes.current() && state() == UnitState.RUNNING && process.isServing() && !now.isBefore(pausedUntil)) {
+            memory.measured(process, bytes, now).ifPresent(excess -> process.error().add(excess, now));
+        }
+    }
+
     private void enforceOperatorsSize(UnitProcess process, Instant now) {
         if (memory.grown().overrideOperator(process)) {
             memory.grown().yieldTo(process);

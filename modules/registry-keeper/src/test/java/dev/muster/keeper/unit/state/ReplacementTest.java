@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit.state;
 
+import dev.muster.keeper.memory.MemoryError;
 import static dev.muster.keeper.memory.MemoryErrorKind.HEAP;
 import static dev.muster.keeper.memory.MemoryErrorKind.STACK;
 import static dev.muster.keeper.unit.state.SimulatedHost.OVERLAP;
@@ -90,7 +91,7 @@ final class ReplacementTest {
             host.registryAnswers = true;
             host.effectsUntilKill = -1;
             host.machine.start(host.now);
-            host.run(70);
+            host.run(260);
             host.assertSettled();
         }
     }
@@ -134,6 +135,7 @@ final class ReplacementTest {
                 host.answer = host.answer.isRefused()
                         ? Publication.DONE
                         : new Publication(Publication.State.REFUSED_BY_PROXY, "refused");
+            case 24 -> host.report(process, List.of(MemoryError.leak(true, host.now)));
             default -> host.error(process, HEAP, random.nextBoolean());
         }
     }
@@ -516,7 +518,7 @@ final class ReplacementTest {
     @CsvSource(delimiter = '|', textBlock = """
         /bin/java, Main     | auto | growth: 15   | 2
         /bin/java, Main     | auto | early: false | 0
-        /bin/java, Main     | auto | cap: 64MiB   | 0
+        /bin/java, Main     | auto | cap: 64MiB   | 2
         /bin/java, Main     | auto | restarts: 0  | 0
         /bin/java, Main     | 80   | growth: 15   | 0
         /bin/java, Main     | 80   | early: true  | 2

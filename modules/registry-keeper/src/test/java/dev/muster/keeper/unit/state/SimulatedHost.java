@@ -223,7 +223,7 @@ final class SimulatedHost {
         }
     }
 
-    private void report(UnitProcess process, List<MemoryError> errors) {
+    void report(UnitProcess process, List<MemoryError> errors) {
         Program program = programs.get(process.start());
         if (program != null) {
             JvmFacts jvm = new JvmFacts(

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.analysis;
+
+import dev.muster.heap.HolderSearch;
+import java.io.FileDescriptor;
+import java.io.FileInputStream;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The process of {@link DumpAnalyzer}. Reads a dump from standard input, and prints a {@link Finding} or the reason of a failure. */
+final class AnalysisMain {
+    private AnalysisMain() {}
+
+    public static void main(String[] arguments) throws IOException {
+        // The keeper enforces the time limit, so the analysis does not outlive it.
+        ProcessHandle.current().parent().ifPresent(keeper -> {
+            var unused = keeper.onExit().thenRun(() -> Runtime.getRuntime().halt(1));
+        });
+        volunteerForOomKiller();
+        FileInputStream dump = new FileInputStream(FileDescriptor.in);
+        try {
+            Finding finding = Finding.of(
+                    HolderSearch.analyse(() -> rewound(dump), Runtime.getRuntime().maxMemory()));
+            exit(0, finding.toJson());
+        } catch (IOException e) {
+            exit(1, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** This user cannot open the file again, so the descriptor stays open. */
+    private static InputStream rewound(FileInputStream dump) throws IOException {
+        dump.getChannel().position(0);
+        return new FilterInputStream(dump) {
+            @Override
+            public void close() {}
+        };
+    }
+
+    private static void volunteerForOomKiller() {
+        try {
+            Files.writeString(Path.of("/proc/self/oom_score_adj"), "1000");
+        } catch (IOException e) {
+            // The maximum heap still bounds this process.
+        }
+    }
+
+    private static void exit(int code, String output) {
+        System.out.writeBytes(output.getBytes(StandardCharsets.UTF_8));
+        System.out.flush();
+        System.exit(code);
+    }
+}

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.analysis;
+
+import com.google.gson.Gson;
+import dev.muster.heap.Holder;
+import dev.muster.heap.LeakPath;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * What holds the memory in a dump: names and sizes, and no values. The constructors bound each part, because the names come from a
+ * program and the whole from a process of its user. Immutable.
+ *
+ * @param holder the field that most likely leaks; empty if no holder stands out
+ * @param bytes what that field holds
+ * @param path from a root to the objects below that field
+ */
+record Finding(long heapBytes, String holder, long bytes, List<Step> path) {
+    private static final Gson JSON = new Gson();
+    private static final int MAX_HOLDER_CHARS = 160;
+    private static final int MAX_NAME_CHARS = 48;
+    private static final int STEPS_ABOVE = 2;
+    private static final int STEPS_BELOW = 2;
+
+    /** Further steps are the root, a gap, and the suspect. */
+    private static final int MAX_STEPS = STEPS_ABOVE + STEPS_BELOW + 3;
+
+    private static final Pattern PACKAGE = Pattern.compile("\\b(?:[a-z_]\\w*+\\.)++");
+    private static final Pattern SEPARATOR_OR_CONTROL = Pattern.compile("[,;\\p{C}]");
+
+    /** One line of the path. {@link #GAP} stands for several. */
+    record Step(int percent, long objects, String reference, String className, boolean isSuspect) {
+        static final Step GAP = new Step(0, 0, "", "", false);
+
+        Step {
+            percent = Math.max(0, Math.min(100, percent));
+            objects = Math.max(0, objects);
+            reference = bounded(reference, MAX_NAME_CHARS);
+            className = bounded(className, MAX_NAME_CHARS);
+        }
+
+        private String encode() {
+            return percent + "," + objects + "," + reference + "," + className + (isSuspect ? ",1" : "");
+        }
+    }
+
+    Finding {
+        heapBytes = Math.max(1, heapBytes);
+        holder = bounded(holder, MAX_HOLDER_CHARS);
+        bytes = Math.max(0, Math.min(heapBytes, bytes));
+        path = List.copyOf(path.subList(0, Math.min(path.size(), MAX_STEPS)));
+    }
+
+    static Finding of(Holder heap) {
+        return LeakPath.of(heap)
+                .map(leak -> new Finding(heap.bytes(), leak.field(), leak.bytes(), shorten(leak, heap.bytes())))
+                .orElseGet(() -> new Finding(heap.bytes(), "", 0, List.of()));
+    }
+
+    /** The path to a bean has many steps in its framework. */
+    private static List<Step> shorten(LeakPath leak, long heapBytes) {
+        List<Step> steps = new ArrayList<>();
+        for (int i = 0; i < Math.min(leak.steps().size(), leak.suspect() + STEPS_BELOW + 1); i++) {
+            Holder step = leak.steps().get(i);
+            if (i == 0 || i >= leak.suspect() - STEPS_ABOVE) {
+                steps.add(new Step(
+                        percent(step.bytes(), heapBytes),
+                        step.objects(),
+                        PACKAGE.matcher(step.reference()).replaceAll(""),
+                        PACKAGE.matcher(step.className()).replaceAll(""),
+                        i == leak.suspect()));
+            } else if (i == 1) {
+                steps.add(Step.GAP);
+            }
+        }
+        return steps;
+    }
+
+    /** Empty if the text is no finding. */
+    static Optional<Finding> parse(String json) {
+        try {
+            return Optional.ofNullable(JSON.fromJson(json, Finding.class));
+        } catch (RuntimeException malformed) {
+            // Gson also wraps what a constructor throws for a missing part.
+            return Optional.empty();
+        }
+    }
+
+    String toJson() {
+        return JSON.toJson(this);
+    }
+
+    DumpAnalyzer.Report toReport() {
+        if (holder.isEmpty()) {
+            return new DumpAnalyzer.Report(
+                    "no field holds " + LeakPath.MIN_PERCENT + "% of the heap of " + mebibytes(heapBytes),
+                    Map.of("heap", Long.toString(heapBytes)));
+        }
+        return new DumpAnalyzer.Report(
+                holder + " holds " + percent(bytes, heapBytes) + "% of the heap (" + mebibytes(bytes) + ")",
+                Map.of(
+                        "heap", Long.toString(heapBytes),
+                        "held", Long.toString(bytes),
+                        "holder", holder,
+                        "path", path.stream().map(Step::encode).collect(Collectors.joining(";"))));
+    }
+
+    private static int percent(long part, long whole) {
+        return (int) Math.round(100.0 * part / whole);
+    }
+
+    private static String mebibytes(long bytes) {
+        return String.format(Locale.ROOT, "%.1f MiB", (double) bytes / (1 << 20));
+    }
+
+    /** The end of a name tells more than its beginning. */
+    private static String bounded(String name, int maxChars) {
+        String end = name.length() <= maxChars ? name : "..." + name.substring(name.length() - maxChars + 3);
+        return SEPARATOR_OR_CONTROL.matcher(end).replaceAll("?");
+    }
+}

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit;
+
+import dev.muster.keeper.analysis.DumpAnalyzer;
+import dev.muster.keeper.unit.lifecycle.Action;
+import dev.muster.keeper.unit.lifecycle.Phase;
+import dev.muster.keeper.unit.lifecycle.UnitProcess;
+import dev.muster.reserved.IncidentType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** The bundles of a unit whose analysis waits, because it would compete with their process or with a start. Confined to the keeper's event loop. */
+final class PendingDumps {
+    private final DumpAnalyzer analyzer;
+    private final List<Action.Diagnose> waiting = new ArrayList<>();
+
+    PendingDumps(DumpAnalyzer analyzer) {
+        this.analyzer = analyzer;
+    }
+
+    /** The bundle of this order is written. */
+    void add(Action.Diagnose order) {
+        waiting.add(order);
+    }
+
+    /** Begins the analyses that are due while the unit has these processes. A bundle without a dump gives no incident. */
+    List<CompletableFuture<Optional<Action.RecordIncident>>> analyseDue(List<UnitProcess> processes) {
+        if (waiting.isEmpty() || processes.stream().anyMatch(process -> process.phase() == Phase.STARTING)) {
+            return List.of();
+        }
+        List<Action.Diagnose> due = waiting.stream()
+                .filter(order -> order.process().phase() == Phase.DOWN)
+                .toList();
+        waiting.removeAll(due);
+        return due.stream().map(this::analyse).toList();
+    }
+
+    private CompletableFuture<Optional<Action.RecordIncident>> analyse(Action.Diagnose order) {
+        String incident = order.process().manifest().unit() + "." + order.name();
+        return analyzer.analyse(order.name(), order.process().manifest().launch().user())
+                .thenApply(result -> result.map(report -> new Action.RecordIncident(
+                        IncidentType.MEMORY_DIAGNOSED,
+                        order.name(),
+                        report.text() + "; see 'muster keeper heap " + incident + "'",
+                        report.fields())));
+    }
+}
