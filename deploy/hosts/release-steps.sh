@@ -67,16 +67,17 @@ step_ask_check() {
 
 # A host holds the lock, because this machine may lack a JDK and a certificate. It ends with this script.
 step_lock() {
-  local end=$((SECONDS + 180)) host=${targets[0]}
+  local end=$((SECONDS + 180)) host=${targets[0]} ended
   : >"$work/lock"
   (
     on "$host" hold_lock "$1" < <(heartbeat) && echo 'ended 0' || echo "ended $?"
   ) </dev/null >"$work/lock" 2>&1 &
   until grep -qx locked "$work/lock"; do
-    if grep -qx 'ended 8' "$work/lock"; then
+    ended=$(sed -n 's/^ended //p' "$work/lock")
+    if [[ $ended == 8 ]]; then
       code=8 fail "another command is deploying $service: $(grep -v '^ended' "$work/lock"). Run this command again after its end"
-    elif grep -q '^ended' "$work/lock" || ((SECONDS >= end)); then
-      refuse "$host cannot take the lock $1: $(grep -v '^ended' "$work/lock" || true)"
+    elif [[ -n $ended ]] || ((SECONDS >= end)); then
+      refuse "$host cannot take the lock $1${ended:+ (exit code $ended)}: $(grep -v '^ended' "$work/lock" || true)"
     fi
     sleep 0.1
   done
