@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.tests.storage;
 
+import dev.muster.cli.InProcessCli;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -49,6 +51,8 @@ final class UnfitLeaderTest {
             awaitReason(cluster, term, "slow disk");
 
             slowDisk.repair();
+            assertThat(InProcessCli.run(Map.of("MUSTER_ENDPOINTS", healthy.endpoint()), "status").err())
+                    .contains("warning: " + full.name() + ": it is not fit to lead", "disk.reserve");
             healthy.stop();
             assertThat(cluster.awaitLeader()).isSameAs(slow);
             awaitReason(cluster, term + 1, "shutdown");

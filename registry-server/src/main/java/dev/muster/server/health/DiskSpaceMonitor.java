@@ -58,7 +58,7 @@ final class DiskSpaceMonitor {
         if (!low) {
             low = true;
             node.rejectWrites(Optional.of(space + "; the node accepts writes again when enough space is free"));
-            node.report(space + "; this node rejects writes and leads only if no other member can");
+            node.report(space + "; this node leads only if no other member can, and then rejects writes");
         }
     }
 }

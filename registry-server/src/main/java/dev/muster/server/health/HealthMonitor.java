@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.health;
 
+import dev.muster.reserved.NodeWarnings;
+import dev.muster.server.leadership.Evidence;
+import dev.muster.v1.UnreachablePort;
+import java.util.stream.Collectors;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.FetchDigestsResponse;
 import dev.muster.internal.v1.SetQuota;
@@ -77,6 +81,10 @@ public final class HealthMonitor implements AutoCloseable {
 
     private final PeerMonitor peers;
 
+    // These faults also show on a follower, and no other finding names them.
+    private volatile Optional<Evidence> lowSpace = Optional.empty();
+    private Optional<Evidence> slowness = Optional.empty();
+
     private HealthMonitor(Dependencies node, TaskFailureListener failures) {
         this.node = node;
         this.loop = new ThreadEventLoop("watch-self", failures);
@@ -104,7 +112,10 @@ public final class HealthMonitor implements AutoCloseable {
     private void scheduleChecks(DiskSpace space, String address) {
         Reactions reactions = new Reactions();
         DiskSpaceMonitor diskSpace = new DiskSpaceMonitor(
-                space, reactions, evidence -> node.replica.observe(StepDownReason.LOW_DISK_SPACE, evidence));
+                space, reactions, evidence -> {
+ lowSpace = evidence;
+ node.replica.observe(StepDownReason.LOW_DISK_SPACE, evidence);
+});
         DiskProbe diskProbe = new DiskProbe(node.folder.probeFile(), diskLoop::nanos);
         SelfProbe selfProbe = new SelfProbe(
                 List.of(
@@ -135,8 +146,13 @@ public final class HealthMonitor implements AutoCloseable {
             selfProbe.run();
             peers.run();
             checkMemory.run();
+            slowness = slowDisk.check(isLeader(), peers.diskMillis());
             publishFindings();
-            node.replica.observe(StepDownReason.SLOW_DISK, slowDisk.check(isLeader(), peers.diskMillis()));
+            node.replica.observeUnreachable(peers.unreachable().stream()
+                    .filter(port -> !port.getRaft())
+                    .map(UnreachablePort::getNode)
+                    .collect(Collectors.toSet()));
+            node.replica.observe(StepDownReason.SLOW_DISK, slowness);
         });
     }
 
@@ -163,7 +179,9 @@ public final class HealthMonitor implements AutoCloseable {
         node.memory.warning().ifPresent(urgent::add);
         urgent.addAll(leader.warnings());
         urgent.addAll(peers.urgentWarnings());
-        List<String> all = Stream.of(node.warnings.get(), peers.warnings(), urgent)
+        lowSpace.ifPresent(low -> urgent.add((isLeader() ? NodeWarnings.REFUSES_WRITES : NodeWarnings.UNFIT) + low.description()));
+        List<String> slow = slowness.stream().map(disk -> NodeWarnings.UNFIT + disk.description()).toList();
+        List<String> all = Stream.of(node.warnings.get(), peers.warnings(), slow, urgent)
                 .flatMap(List::stream)
                 .toList();
         node.health.setFindings(new Findings(peers.unreachable(), all, urgent));

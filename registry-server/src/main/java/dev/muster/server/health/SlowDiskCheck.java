@@ -62,7 +62,7 @@ final class SlowDiskCheck {
                 .toList();
         Optional<String> problem = faster.stream()
                 .findFirst()
-                .map(fastest -> "the disk needs " + own + " ms for a small write, that of " + fastest + " "
+                .map(fastest -> "the disk needs " + own + " ms for a small write, and that of " + fastest + " needs "
                         + highestMillis(fastest) + " ms");
         boolean isSlowLeader = leads && problem.isPresent();
         if (isSlowLeader && !reported) {

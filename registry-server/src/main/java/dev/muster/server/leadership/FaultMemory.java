@@ -18,6 +18,7 @@ final class FaultMemory {
     private final StepDownReason fault;
     private long backoff;
     private long backoffEnd;
+    private long stepDownTerm = -1;
     private long lastSeen;
     private long episodeStart;
     private long episodeTerm = -1;
@@ -36,7 +37,8 @@ final class FaultMemory {
         lastSeen = now;
     }
 
-    void onStepDown(long now) {
+    void onStepDown(long term, long now) {
+        stepDownTerm = term;
         backoff = backoff == 0
                 ? fault.firstBackoff().toNanos()
                 : Math.min(2 * backoff, fault.longestBackoff().toNanos());
@@ -45,6 +47,11 @@ final class FaultMemory {
 
     boolean isInBackoff(long now) {
         return now - backoffEnd < 0;
+    }
+
+    /** Whether the last step-down has failed, because the node still leads the same term. */
+    boolean hasTriedIn(long term) {
+        return term == stepDownTerm;
     }
 
     boolean isForgotten(long now) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.leadership;
 
+import java.util.Set;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.muster.reserved.StepDownReport;
 import java.time.Duration;
@@ -57,6 +58,8 @@ public final class LeadershipController {
     @GuardedBy("this")
     private long abstainsUntil;
 
+    private volatile Set<String> unreachable = Set.of();
+
     /**
      * Creates the controller of a node that is fit.
      *
@@ -82,7 +85,18 @@ public final class LeadershipController {
             }
             policy.onEvidence(fault, evidence.get(), nanos.getAsLong());
         }
-        raft.leadingTerm().ifPresent(term -> decide(term, raft.others()).ifPresent(decision -> act(term, decision)));
+        raft.leadingTerm().ifPresent(term -> decide(term, others()).ifPresent(decision -> act(term, decision)));
+    }
+
+    /** Takes the members whose client port this node cannot reach. The fault may be that of this node, so it only decides between equals. */
+    public void observeUnreachable(Set<String> members) {
+        unreachable = Set.copyOf(members);
+    }
+
+    private List<Member> others() {
+        return raft.others().stream()
+                .map(member -> unreachable.contains(member.node()) ? member.suspectedOf(StepDownReason.UNREACHABLE_PORT) : member)
+                .toList();
     }
 
     private synchronized Optional<Decision> decide(long term, List<Member> others) {
@@ -112,7 +126,7 @@ public final class LeadershipController {
      */
     public CompletableFuture<Void> handOver(StepDownReason reason, String description, Predicate<String> isAllowed) {
         OptionalLong term = raft.leadingTerm();
-        List<Member> others = raft.others();
+        List<Member> others = others();
         List<String> successors;
         synchronized (this) {
             policy.onForced(reason, nanos.getAsLong());
@@ -132,7 +146,7 @@ public final class LeadershipController {
         if (term.isEmpty()) {
             return;
         }
-        List<Member> others = raft.others();
+        List<Member> others = others();
         List<String> abstainers;
         synchronized (this) {
             policy.onForced(reason, nanos.getAsLong());

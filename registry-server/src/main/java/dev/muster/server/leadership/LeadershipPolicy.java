@@ -68,9 +68,9 @@ final class LeadershipPolicy {
         for (Map.Entry<StepDownReason, Evidence> entry : present.entrySet()) {
             FaultMemory memory = memory(entry.getKey(), now);
             Duration lasted = memory.episode(term, now);
-            Decision decision = weigh(entry.getKey(), entry.getValue(), lasted, others, now);
+            Decision decision = weigh(entry.getKey(), entry.getValue(), lasted, others, term, now);
             if (!(decision instanceof Decision.Stay)) {
-                present.keySet().forEach(fault -> memory(fault, now).onStepDown(now));
+                present.keySet().forEach(fault -> memory(fault, now).onStepDown(term, now));
                 return Optional.of(decision);
             }
             if (report.isEmpty() && lasted.compareTo(REPORT_AFTER) >= 0 && memory.takeReport()) {
@@ -84,7 +84,7 @@ final class LeadershipPolicy {
         return report;
     }
 
-    private Decision weigh(StepDownReason fault, Evidence evidence, Duration lasted, List<Member> others, long now) {
+    private Decision weigh(StepDownReason fault, Evidence evidence, Duration lasted, List<Member> others, long term, long now) {
         String description = evidence.description();
         List<Member> candidates =
                 evidence.successors().map(names -> named(names, others)).orElseGet(() -> afterSelf(others));
@@ -102,12 +102,23 @@ final class LeadershipPolicy {
         if (fitter.isEmpty()) {
             return new Decision.Stay(description, "no other member is fitter to lead" + describe(candidates));
         }
-        if (memory(fault, now).isInBackoff(now)) {
+        if (memory(fault, now).isInBackoff(now) && !endsAnOutage(fault, fitter.get(0), term, now)) {
             return new Decision.Stay(description, "it has stepped down, or tried to, a short time ago");
         }
         return fault.needsElection()
                 ? new Decision.Election(fault, description, abstainers(fitter.get(0), others))
                 : new Decision.Transfer(fault, description, names(fitter));
+    }
+
+    /**
+     * An operator or an election can return the leadership to a node in its backoff. Waiting would then prolong an outage that a member
+     * can end. That member must not even have a recent fault, or the leadership could circle.
+     */
+    private boolean endsAnOutage(StepDownReason fault, Member successor, long term, long now) {
+        return fault.harm() != Harm.SLOWS
+                && !fault.needsElection()
+                && successor.fitness().equals(Fitness.FIT)
+                && !memory(fault, now).hasTriedIn(term);
     }
 
     /** The successors for a forced transfer, the best first. Even an unfit member is better than none. */

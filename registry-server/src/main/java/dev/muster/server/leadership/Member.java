@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.leadership;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /**
  * What a leader knows about another member. Immutable.
  *
@@ -14,5 +17,12 @@ public record Member(String node, Contact contact, Fitness fitness, long logInde
         /** The member answers heartbeats. */
         ANSWERS,
         SILENT
+    }
+
+    /** The same member, with a further recent fault. */
+    Member suspectedOf(StepDownReason fault) {
+        List<String> recent = new ArrayList<>(fitness.recentFaults());
+        recent.add(fault.label());
+        return new Member(node, contact, new Fitness(fitness.faults(), recent), logIndex);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft;
 
+import java.util.Set;
 import dev.muster.core.Limits;
 import dev.muster.core.Quota;
 import dev.muster.core.RegistryState;
@@ -318,6 +319,11 @@ public final class RaftReplica implements Replica {
     @Override
     public void observe(StepDownReason fault, Optional<Evidence> evidence) {
         parts.controller.observe(fault, evidence);
+    }
+
+    /** Takes the members whose client port this node cannot reach, which are worse successors. */
+    public void observeUnreachable(Set<String> members) {
+        parts.controller.observeUnreachable(members);
     }
 
     @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.leadership;
 
+import java.util.Set;
 import static dev.muster.server.leadership.StepDownReason.CONGESTION;
 import static dev.muster.server.leadership.StepDownReason.DAMAGED_LOG;
 import static dev.muster.server.leadership.StepDownReason.FAILED_SELF_CHECK;
@@ -81,6 +82,30 @@ final class LeadershipControllerTest implements LeadershipController.Raft {
 
         observe(LOW_DISK_SPACE, Duration.ofHours(1));
         assertThat(actions).hasSize(8 + 6);
+    }
+
+    @Test
+    void leadershipThatReturnsDuringTheBackoffIsHandedOverAtOnceToAMemberWithoutAFault() {
+        transfer = CompletableFuture.completedFuture(null);
+        observe(LOW_DISK_SPACE, SECOND);
+
+        term = OptionalLong.of(9);
+        others = List.of(unfit("n1", "slow disk"));
+        observe(LOW_DISK_SPACE, SECOND);
+        assertThat(actions).hasSize(1);
+
+        others = List.of(fit("n1"));
+        observe(LOW_DISK_SPACE, SECOND);
+        assertThat(actions).hasSize(2);
+    }
+
+    @Test
+    void memberWhoseClientPortDoesNotAnswerComesLast() {
+        controller.observeUnreachable(Set.of("n3"));
+
+        observe(LOW_DISK_SPACE, SECOND);
+
+        assertThat(actions).containsExactly("transfer to [n1, n3]");
     }
 
     @Test

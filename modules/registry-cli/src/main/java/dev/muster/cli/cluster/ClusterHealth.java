@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.cluster;
 
+import dev.muster.reserved.NodeWarnings;
 import dev.muster.cli.doctor.Finding;
 import dev.muster.cli.output.NodeProblem;
 import dev.muster.client.NodeAnswer;
@@ -53,6 +54,10 @@ public final class ClusterHealth {
                         status.node(),
                         status.node() + " is grey: " + status.grey(),
                         "check the disk, the load and the network of its host")));
+        statuses.forEach(status -> status.warnings().stream()
+                .filter(warning -> warning.startsWith(NodeWarnings.REFUSES_WRITES))
+                .forEach(warning -> problems.add(Finding.problem(
+                        status.node(), status.node() + ": " + warning, "make room on the disk of at least one node"))));
         statuses.forEach(status -> status.unreachablePorts().stream()
                 .filter(port -> hasAnswered(statuses, port.node()))
                 .forEach(port -> problems.add(Finding.problem(
@@ -78,7 +83,7 @@ public final class ClusterHealth {
     /** Returns one sentence for each condition that does not affect the cluster yet. */
     public static List<String> warnings(ClusterNodes cluster) {
         return statuses(cluster).stream()
-                .flatMap(status -> status.warnings().stream().map(warning -> status.node() + ": " + warning))
+                .flatMap(status -> status.warnings().stream().filter(warning -> !warning.startsWith(NodeWarnings.REFUSES_WRITES)).map(warning -> status.node() + ": " + warning))
                 .toList();
     }
 

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.cluster;
 
+import dev.muster.reserved.NodeWarnings;
+import dev.muster.client.ClusterAdmin;
+import dev.muster.client.MusterException;
+import dev.muster.cli.output.TerminalText;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.output.JsonFields;
 import java.util.List;
@@ -33,6 +37,22 @@ public final class LeaderCommand {
                             leader + " leads",
                             List.of(leader),
                             () -> new JsonFields().text("leader", leader).toObject());
+            faultsOf(leader, client.cluster())
+                    .forEach(fault -> context.output().printMessage(TerminalText.line(
+                            "warning: " + leader + ": " + fault + "; until that is repaired, the node will hand over again")));
         });
+    }
+
+    /** The transfer has succeeded, so a missing answer is no error. */
+    private static List<String> faultsOf(String node, ClusterAdmin cluster) {
+        try {
+            return cluster.members().stream()
+                    .filter(member -> member.node().equals(node))
+                    .flatMap(member -> cluster.status(member.address()).warnings().stream())
+                    .filter(warning -> warning.startsWith(NodeWarnings.UNFIT) || warning.startsWith(NodeWarnings.REFUSES_WRITES))
+                    .toList();
+        } catch (MusterException e) {
+            return List.of();
+        }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.cluster;
 
+import dev.muster.reserved.NodeWarnings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.cli.FakeCluster;
@@ -396,6 +397,19 @@ final class StatusCommandTest {
         Run run = shell.run("status");
         assertThat(run.data()).contains("grey");
         assertThat(run.messages()).isEqualTo("not healthy: c is grey: " + why + "\n");
+        assertThat(run.exitCode()).isEqualTo(5);
+    }
+
+    @Test
+    void leaderThatRefusesWritesIsAProblemAndAnUnfitFollowerAWarning() {
+        threeNodes();
+        shell.muster.cluster.status.set(1, FakeCluster.telling("b", 7450, "", List.of(), List.of(NodeWarnings.UNFIT + "full")));
+        assertThat(shell.run("status").exitCode()).isZero();
+
+        shell.muster.cluster.status.set(0, FakeCluster.telling("a", 7440, "", List.of(), List.of(NodeWarnings.REFUSES_WRITES + "full")));
+        Run run = shell.run("status");
+
+        assertThat(run.messages()).contains("not healthy: a: it leads, and refuses all writes: full", "warning: b: it is not fit to lead: full");
         assertThat(run.exitCode()).isEqualTo(5);
     }
 
