@@ -34,6 +34,7 @@ survey_service() {
   if [[ -e $file || -L $file ]]; then
     id=$(sed -n "s|^folder: $folder/||p" "$file" 2>/dev/null || true)
     echo "manifest ${id:-foreign}"
+    if [[ -n $id && $id == "${3:-}" ]] && is_outdated "$1"; then echo outdated; fi
   fi
   for file in "$folder"/*/; do
     if [[ -d $file ]]; then echo "kept $(basename -- "$file")"; fi
@@ -47,6 +48,13 @@ survey_service() {
   read -r _ _ _ free _ < <(df -Pk -- "$folder" | tail -n 1)
   echo "free $free"
   echo complete
+}
+
+# Whether the keeper would replace a process of the service, as after a change of its files of variables. So it is if that is unknown.
+is_outdated() {
+  local changes
+  changes=$(as_muster keeper apply --dry-run --write-out simple </dev/null 2>/dev/null) || (($? == 10)) || return 0
+  grep -qE "^$1(-[0-9]+)?[[:space:]]" <<<"$changes"
 }
 
 # The comment of an account tells it from a foreign one. usage: is_account_of SERVICE USER

@@ -23,7 +23,7 @@ collect_service_facts() {
 
 # Records the facts of the two files, and sets artifact. usage: describe_artifact MANIFEST FILE|DIRECTORY
 describe_artifact() {
-  local name=${1##*/} special checksum
+  local name=${1##*/} file='' special checksum
   [[ -f $1 && -r $1 && $name == *.yaml ]] ||
     code=3 fail "$1 (expected: a manifest NAME.yaml that this user can read); \"muster keeper init\" prints one"
   [[ (-f $2 || -d $2) && -r $2 ]] || code=3 fail "$2 (expected: a file or a directory that this user can read)"
@@ -33,8 +33,11 @@ describe_artifact() {
       code=3 fail "$2 contains $tls, whose keys would reach the service (expected: a directory with only the program)"
     special=$(find "$artifact" ! -type f ! -type d ! -type l -print -quit 2>/dev/null) || true
     [[ -z $special ]] || code=3 fail "$special (expected: only files, directories and links)"
+    for special in .git .env; do
+      [[ ! -e $artifact/$special ]] || say "warning: the release includes $2/$special; deploy a directory with only the program"
+    done
   else
-    artifact=$work/artifact
+    artifact=$work/artifact file=${2##*/}
     mkdir -- "$artifact"
     cp -L -- "$2" "$artifact/" || code=3 fail "$2 cannot be copied to $work"
   fi
@@ -42,6 +45,7 @@ describe_artifact() {
   name=${name%.yaml}
   # The keeper refuses a manifest that is larger.
   printf '%s\n' "service ${name//$'\n'/ }" "manifest $(head -c 65536 -- "$1" | base64 -w 0)" "checksum $checksum" \
+    "file ${file//$'\n'/ }" \
     "size $(du -sk -- "$artifact" | sed -n '1s/\t.*//p')" | record request -
 }
 
@@ -76,6 +80,9 @@ step_lock() {
     ended=$(sed -n 's/^ended //p' "$work/lock")
     if [[ $ended == 8 ]]; then
       code=8 fail "another command is deploying $service: $(grep -v '^ended' "$work/lock"). Run this command again after its end"
+    elif [[ $ended == 2 ]]; then
+      code=2 fail "$host reaches no serving node for the lock $1, so nothing was changed. Repair the registry;" \
+        "in an emergency, run \"muster keeper rollback $service --force\" on each host"
     elif [[ -n $ended ]] || ((SECONDS >= end)); then
       refuse "$host cannot take the lock $1${ended:+ (exit code $ended)}: $(grep -v '^ended' "$work/lock" || true)"
     fi
@@ -87,20 +94,25 @@ heartbeat() { while [[ -d $work ]] && kill -0 $$ && echo; do sleep 1; done 2>/de
 
 require_lock() {
   ! grep -q '^ended' "$work/lock" ||
-    code=5 fail "the lock of $service is lost, so the hosts may have different releases:" \
-      "$(grep -vE '^(locked|ended)' "$work/lock" || true). When the cause is removed, run this command again"
+    code=5 fail "the lock of $service is lost, because its host or the registry does not answer. No further host is changed," \
+      "so the hosts may have different releases. When the cause is removed, run this command again;" \
+      "to take a deployment back instead, run \"hosts.sh rollback $service ${hosts[*]}\""
 }
 
 # ---- preparation -----------------------------------------------------------------------------------------------------
 
-# Runs on this machine, because a host for services must not see the key of the operator. usage: step_admit_service SERVICE KEYSPACE...
-step_admit_service() {
-  local keyspace options=()
-  for keyspace in "${@:2}"; do options+=(--keyspace "$keyspace"); done
-  env -u MUSTER_TOKEN -u MUSTER_TOKEN_FILE "$distribution/bin/muster" access admit "$1" --no-issue --no-adopt "${options[@]}" \
-    --endpoints "${MUSTER_ENDPOINTS:-$node_endpoints}" --timeout 30s --cacert "$tls/ca.pem" --cert "$tls/$credential.pem" \
-    --key "$tls/$credential-key.pem" >/dev/null 2>"$work/admit" </dev/null ||
-    refuse "$1 gets no access from ${MUSTER_ENDPOINTS:-$node_endpoints} (MUSTER_ENDPOINTS can name other addresses): $(<"$work/admit")"
+step_admit_service() { admit_service 30s "$@" || refuse "$1 gets no access $(<"$work/admit")"; }
+step_readmit_service() { admit_service 5s "$@" || say "warning: the access of $1 cannot be verified $(<"$work/admit")"; }
+step_note_service() { : >"$tls/$1.service"; }
+
+# Runs on this machine, because a host for services must not see the key of the operator. usage: admit_service TIMEOUT SERVICE KEYSPACE...
+admit_service() {
+  local keyspace options=() endpoints=${MUSTER_ENDPOINTS:-$node_endpoints}
+  for keyspace in "${@:3}"; do options+=(--keyspace "$keyspace"); done
+  printf 'at %s (MUSTER_ENDPOINTS can name other addresses): ' "$endpoints" >"$work/admit"
+  env -u MUSTER_TOKEN -u MUSTER_TOKEN_FILE "$distribution/bin/muster" access admit "$2" --no-issue --no-adopt "${options[@]}" \
+    --endpoints "$endpoints" --timeout "$1" --cacert "$tls/ca.pem" --cert "$tls/$credential.pem" \
+    --key "$tls/$credential-key.pem" >/dev/null 2>>"$work/admit" </dev/null
 }
 
 step_prepare_service() { before_changes 'its user cannot be created' prepare_service "$service" "$1"; }

@@ -70,6 +70,7 @@ final class HostsDeployIT {
         jarOfTheManualServes();
         String first = directoriesServe();
         servicesAreConfined();
+        sameReleaseFollowsNewVariablesAndLostRights();
         String second = laterDeploymentNeedsNoCertificates();
         interruptedDeploymentExcludesAnotherAndIsRepeated();
         failureOnTheSecondHostReturnsTheFirst();
@@ -102,7 +103,11 @@ final class HostsDeployIT {
                   echo '{"name": "'$name'", "main": "'$name'.mjs"}' >$name/package.json
                   muster keeper init $name | sed 's/^trial: .*/trial: 1s/' >$name.yaml
                 done
+                echo 'environment-file: /etc/muster/secrets.env' >>web.yaml
                 """.formatted(PROJECT));
+        for (String host : HOSTS.keySet()) {
+            rack.succeeds(host, "install -m 0600 /dev/null /etc/muster/secrets.env");
+        }
         Files.move(folder.resolve("web"), folder.resolve(WEB));
         Files.writeString(folder.resolve(WEB).resolve("a 'name' with \"quotes\""), "");
 
@@ -123,6 +128,15 @@ final class HostsDeployIT {
                         pgrep -c -u muster-web node
                         """.formatted(WEB_RELEASES)))
                 .matches("/etc/muster/deployed/web\n" + WEB_RELEASES + "/\\w+\n1\n");
+    }
+
+    private void sameReleaseFollowsNewVariablesAndLostRights() throws Exception {
+        operate("muster access delete web");
+        rack.succeeds("epsilon", "echo ROTATED=1 >>/etc/muster/secrets.env");
+
+        assertThat(ends(0, deploy("1"))).contains("epsilon gets release").doesNotContain("delta gets release", "warning");
+
+        assertThat(operate("muster access ls")).containsPattern("(?m)^web .*service.web");
     }
 
     private String laterDeploymentNeedsNoCertificates() throws Exception {
@@ -157,7 +171,7 @@ final class HostsDeployIT {
 
     private void failureOnTheSecondHostReturnsTheFirst() throws Exception {
         assertThat(ends(1, deploy("picky")))
-                .containsSubsequence("epsilon: | no database on this host", "delta returns", "has failed on epsilon");
+                .containsSubsequence("epsilon: | no database on this host", "trying to return delta", "has failed on epsilon");
 
         assertThat(call("web", "/")).containsOnly("3");
         assertThat(rack.succeeds("epsilon", "muster keeper apply --dry-run")).contains("nothing to change");

@@ -92,6 +92,19 @@ record Folder(
         return hasCertificate(service) && files.contains(service + "@" + host.name() + ".deployed");
     }
 
+    /** Whether a certificate with this name is that of a service of {@code deploy}, and not that of a person or another program. */
+    boolean isOfService(String name) {
+        return files.contains(name + ".service");
+    }
+
+    /** The hosts to which {@code deploy} has brought a service. */
+    List<String> hostsOf(String service) {
+        return files.stream()
+                .filter(file -> file.startsWith(service + "@") && file.endsWith(".deployed"))
+                .map(file -> file.substring(service.length() + 1, file.lastIndexOf('.')))
+                .toList();
+    }
+
     boolean canIssue() {
         return files.contains("ca" + KEY);
     }

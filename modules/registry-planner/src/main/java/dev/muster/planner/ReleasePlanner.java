@@ -129,11 +129,16 @@ final class ReleasePlanner {
     }
 
     private void rollBack(List<ServiceState> hosts) {
+        if (hosts.stream().allMatch(host -> host.history().isEmpty())) {
+            throw plan.refuse(service.name() + " is no service of " + PlanBuilder.names(hostsOf(hosts))
+                    + " (expected: the name of a deployed manifest, without .yaml)");
+        }
         String target = service.target()
                 .or(() -> RollbackTarget.choose(hosts))
                 .orElseThrow(() -> plan.refuse(service.name() + " has no earlier release that has served on all these"
-                        + " hosts, and has neither failed nor been withdrawn on one: " + describe(hosts)
-                        + ". See \"muster keeper history " + service.name() + "\" on each"));
+                        + " hosts, and has neither failed nor been withdrawn on one: "
+                        + hosts.stream().map(ReleasePlanner::describeEarlier).collect(Collectors.joining("; "))
+                        + ". Leave out a host that lacks the release, or deploy the former files"));
         List<ServiceState> due =
                 hosts.stream().filter(host -> !host.serves(target)).toList();
         if (!due.isEmpty()) {
@@ -163,26 +168,29 @@ final class ReleasePlanner {
         }
         Map<String, Facts> answers = ask(Topic.RESULT, StepKind.ASK_RESULT);
         List<ServiceState> after = states(hostsOf(before), answers);
-        List<String> astray = new ArrayList<>();
+        List<String> found = new ArrayList<>();
+        boolean isAstray = after.size() < before.size();
         for (ServiceState host : before) {
             Optional<ServiceState> now = after.stream()
                     .filter(state -> state.host().equals(host.host()))
                     .findFirst();
             if (now.isEmpty()) {
-                astray.add(host.host() + " does not answer: " + reason(host.host(), answers));
-            } else if (failed.isPresent()
-                    ? !hasReturned(host, now.get(), target)
-                    : !now.get().has(target)) {
-                astray.add(now.get().describe());
+                found.add(host.host() + " does not answer: " + reason(host.host(), answers));
+            } else {
+                isAstray |= failed.isPresent() ? !hasReturned(host, now.get(), target) : !now.get().has(target);
+                found.add(now.get().describe());
             }
         }
         String outcome = "release " + target + " of " + service.name()
-                + failed.map(host -> " has failed on " + host.host()).orElse(" is not confirmed");
-        if (!astray.isEmpty()) {
+                + failed.map(ServiceState::host)
+                        .map(host -> (hostsOf(after).contains(host) ? " has failed on " : " has an unknown outcome on ") + host)
+                        .orElse(" is not confirmed");
+        if (isAstray) {
             throw plan.fail(
                     PlanBuilder.INCOMPLETE,
-                    outcome + ", and " + String.join("; ", astray)
-                            + ". When the cause is removed, run this command again");
+                    outcome + ": " + String.join("; ", found)
+                            + ". When the cause is removed, run this command again"
+                            + (request.command() == Command.DEPLOY ? ", or take it back with \"hosts.sh rollback\"" : ""));
         }
         after.forEach(host -> plan.on(
                 List.of(host.host()),
@@ -195,6 +203,11 @@ final class ReleasePlanner {
                 .filter(ServiceState::isStopped)
                 .forEach(host -> plan.say(service.name() + " stays stopped on " + host.host() + " until \"muster keeper"
                         + " start " + service.name() + "\""));
+        List<String> others = new ArrayList<>(input.folder().hostsOf(service.name()));
+        hostsOf(after).forEach(host -> others.remove(host.name()));
+        if (!others.isEmpty()) {
+            plan.say(service.name() + " was also deployed to " + String.join(" ", others) + ", where nothing has changed");
+        }
         plan.done(service.name() + " has release " + target + " on " + PlanBuilder.names(hostsOf(after))
                 + (due.isEmpty() ? " already" : ""));
     }
@@ -223,6 +236,10 @@ final class ReleasePlanner {
 
     private static List<Host> hostsOf(List<ServiceState> states) {
         return states.stream().map(ServiceState::host).toList();
+    }
+
+    private static String describeEarlier(ServiceState host) {
+        return host.describe() + ", and " + (host.earlier().isEmpty() ? "no earlier one" : "earlier " + String.join(" ", host.earlier()));
     }
 
     private static String describe(List<ServiceState> hosts) {

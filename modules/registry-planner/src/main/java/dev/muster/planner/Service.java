@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.planner;
 
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -14,6 +16,7 @@ import java.util.regex.Pattern;
  * What the command line of {@code deploy} or {@code rollback} says about a service. Immutable.
  *
  * @param manifest the bytes of the operator's file, one in each character
+ * @param file the name of the artifact; empty for a directory
  * @param checksum that of the artifact
  * @param kibibytes the size of the artifact
  * @param target the release of {@code --to}
@@ -21,6 +24,7 @@ import java.util.regex.Pattern;
 record Service(
         String name,
         String manifest,
+        String file,
         String checksum,
         long kibibytes,
         List<String> keyspaces,
@@ -34,12 +38,17 @@ record Service(
 
     private static final Pattern FOLDER_LINE = Pattern.compile("(?m)^folder *:.*\\R?");
     private static final Pattern OWN_KEY = Pattern.compile("(?m)^(user|release) *:");
+
+    /** What precedes the jar in a list of YAML, a jar in the working directory, and its name without the version. */
+    private static final Pattern JAR = Pattern.compile("(?<![\\w-])(-jar[\"']?\\s*[,-]\\s*[\"']?)(([\\w.+-]+?)(?:-\\d[\\w.+-]*)?\\.[jw]ar)(?![\\w./])");
+
     private static final int MAX_USER_CHARS = 32;
 
     static Service of(Facts facts) {
         return new Service(
                 facts.text("service"),
                 new String(Base64.getDecoder().decode(facts.text("manifest")), StandardCharsets.ISO_8859_1),
+                facts.text("file"),
                 facts.text("checksum"),
                 facts.find("size").map(Long::parseLong).orElse(0L),
                 facts.words("keyspaces"),
@@ -57,6 +66,16 @@ record Service(
                 .results()
                 .forEach(key -> plan.problem(name + ".yaml has the key " + key.group(1)
                         + " (expected: a manifest without it, because hosts.sh deploy sets it); remove it"));
+        JAR.matcher(manifest)
+                .results()
+                .filter(jar -> !file.isEmpty() && !file.equals(jar.group(2)) && !isVersionOf(jar))
+                .findFirst()
+                .ifPresent(jar -> plan.problem(name + ".yaml starts " + jar.group(2) + ", but the file is " + file
+                        + " (expected: that name, with any version); rename the file, or correct the manifest"));
+    }
+
+    private boolean isVersionOf(MatchResult jar) {
+        return file.matches(Pattern.quote(jar.group(3)) + "(?:-\\d[\\w.+-]*)?\\.[jw]ar");
     }
 
     /** Returns an id that depends only on the artifact and the manifest, so that a repeated command continues its release. */
@@ -87,9 +106,10 @@ record Service(
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    /** The working directory on the operator's machine means nothing on a host. */
+    /** The working directory on the operator's machine means nothing on a host. Build tools put the version into the name of a jar. */
     private String portableManifest() {
-        return FOLDER_LINE.matcher(manifest).replaceAll("");
+        return JAR.matcher(FOLDER_LINE.matcher(manifest).replaceAll(""))
+                .replaceAll(jar -> Matcher.quoteReplacement(isVersionOf(jar) ? jar.group(1) + file : jar.group()));
     }
 
     private static String digest(String text) {

@@ -55,20 +55,31 @@ final class ServiceCredentials {
         if (folder.nodes().containsKey(name)) {
             plan.problem(name + " is the name of a node in " + folder.path()
                     + " (expected: another name for the service); rename its manifest");
+        } else if (!needy.isEmpty() && folder.hasCertificate(name) && !folder.isOfService(name)) {
+            plan.problem(folder.path() + "/" + name + ".pem was not issued by \"hosts.sh deploy\", and its key may be that"
+                    + " of a person (expected: no such file); rename the manifest, or move that certificate and its key aside");
         }
     }
 
-    /** Comes before any change of a host, because the registry refuses a foreign principal. */
+    /**
+     * Comes before any change of a host, because the registry refuses a foreign principal. The restore of an older backup removes a
+     * principal, which the hosts cannot know, so a directory that can admit the service always does.
+     */
     void admit(PlanBuilder plan) {
-        if (admits) {
+        boolean canAdmit = !hosts.isEmpty()
+                && folder.credential().isPresent()
+                && folder.isOfService(service.name())
+                && folder.isKnownTo(hosts.get(0).host());
+        if (admits || canAdmit) {
             plan.add(StepKind.CREDENTIAL, List.of(folder.credential().orElseThrow()));
             plan.add(StepKind.ENDPOINTS, List.of(hosts.get(0).host().facts().text("endpoints")));
             plan.add(
-                    StepKind.ADMIT_SERVICE,
+                    admits ? StepKind.ADMIT_SERVICE : StepKind.READMIT_SERVICE,
                     Stream.concat(Stream.of(service.name()), service.keyspaces().stream())
                             .toList());
         }
         if (!needy.isEmpty() && !folder.hasCertificate(service.name())) {
+            plan.add(StepKind.NOTE_SERVICE, List.of(service.name()));
             plan.add(StepKind.ISSUE, List.of(service.name()));
         }
     }

@@ -54,10 +54,11 @@ record ServiceState(Host host, Facts facts) {
         return inForce().equals(release.equals(NONE) ? List.of() : List.of(release));
     }
 
-    /** Whether nothing is left to do for a release: all copies are ready with it, and the manifest has it, too. */
+    /** Whether nothing is left to do for a release: all copies are ready with it and with the present variables, and the manifest has it, too. */
     boolean serves(String release) {
         return releases("current"::equals).contains(release)
-                && facts.text("manifest").equals(release);
+                && facts.text("manifest").equals(release)
+                && !facts.has("outdated");
     }
 
     boolean isStopped() {

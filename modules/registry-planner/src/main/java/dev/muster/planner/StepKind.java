@@ -117,7 +117,11 @@ enum StepKind {
     /** The lock lasts until the script ends. */
     LOCK("take the lock %2$s"),
     /** Its arguments are the service and its keyspaces. */
-    ADMIT_SERVICE("let this service read the registry, and use the keyspaces after its name: %2$s"),
+    ADMIT_SERVICE("admit the service to the registry, with its keyspaces: %2$s"),
+    /** The same for a service that has had these rights. A failure is only a warning. */
+    READMIT_SERVICE("admit the service again, if the registry has lost its rights: %2$s"),
+    /** Notes in the directory of certificates that the certificate with the name of the service belongs to it. */
+    NOTE_SERVICE(""),
     PREPARE_SERVICE("create the user %2$s unless it exists, and write its variables, on %1$s"),
     INSTALL_SERVICE_CERTIFICATE("install the certificate of %2$s on %1$s"),
     /** Notes in the directory of certificates which hosts have that of the service. */

@@ -53,10 +53,9 @@ final class Switchover {
         for (ServiceState host : changed) {
             String former = host.former(target);
             if (!former.equals(target)) {
-                plan.say(host.host()
-                        + (former.equals(ServiceState.NONE)
-                                ? " had no release, so its unit is removed"
-                                : " returns to release " + former));
+                plan.say(former.equals(ServiceState.NONE)
+                        ? "trying to remove the unit from " + host.host() + ", which had no release"
+                        : "trying to return " + host.host() + " to release " + former);
                 var unused = plan.askOne(Topic.RETURN, host.host(), StepKind.ASK_RETURN, former);
             }
         }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.planner;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
@@ -73,6 +75,46 @@ final class ReleasesTest {
     }
 
     @Test
+    void sameReleaseRepairsWhatARestoreOrNewVariablesHaveChanged() {
+        site.succeeds(deploy(1) + " --keyspaces=invoice");
+        site.admitted.clear();
+        orders("epsilon").claims.add("outdated");
+
+        Site.Result again = site.succeeds(deploy(1) + " --keyspaces=invoice");
+
+        assertThat(site.admitted).contains("orders", "invoice");
+        assertThat(again.steps("ask_deploy")).singleElement().asString().startsWith("ask_deploy epsilon");
+    }
+
+    @Test
+    void keyOfAPersonNeverReachesAService() {
+        site.keys.issue(List.of("orders"));
+
+        assertThat(site.refuses(deploy(1))).contains("orders.pem was not issued by");
+    }
+
+    @Test
+    void hostsThatAreLeftOutAndUnknownServicesAreNamed() {
+        deployed(1);
+
+        assertThat(site.succeeds(deploy(2).replace(BOTH, "delta")).text()).contains("also deployed to epsilon");
+        assertThat(site.refuses(ROLLBACK.replace("orders", "odrers"))).contains("odrers is no service of delta epsilon");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"argv: [/usr/bin/java, -jar, %s, -x]\n", "argv:\n  - java\n  - \"-jar\"\n  - '%s'\n"})
+    void manifestStartsTheJarWithAnotherVersionInItsNameAndNoOther(String manifest) {
+        String text = manifest.formatted("my-shop-1.0.jar");
+        Service next = new Service("orders", text, "my-shop-1.1-SNAPSHOT.jar", "1", 0, List.of(), Optional.empty());
+
+        assertThat(new String(Base64.getDecoder().decode(next.installedManifest()), StandardCharsets.UTF_8))
+                .startsWith(manifest.formatted("my-shop-1.1-SNAPSHOT.jar"));
+        String encoded = Base64.getEncoder().withoutPadding().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+        assertThat(site.refuses(deploy(1) + " --file=my-mail.jar --manifest=" + encoded))
+                .contains("starts my-shop-1.0.jar, but the file is my-mail.jar");
+    }
+
+    @Test
     void failureOnTheSecondHostReturnsTheFirstAndSparesTheThird() {
         site.succeeds(deploy(1) + " alpha");
         orders("epsilon").failing.add(id(2));
@@ -113,7 +155,7 @@ final class ReleasesTest {
             }
         };
 
-        assertThat(site.ends(PlanBuilder.INCOMPLETE, deploy(2)).text()).contains("epsilon does not answer");
+        assertThat(site.ends(PlanBuilder.INCOMPLETE, deploy(2)).text()).contains("unknown outcome on epsilon: delta has " + id(1) + "; epsilon does not answer");
         assertThat(orders("delta").running).isEqualTo(id(1));
     }
 
@@ -398,6 +440,6 @@ final class ReleasesTest {
     }
 
     private static Service service(String name, String manifest, String checksum) {
-        return new Service(name, manifest, checksum, 0, List.of(), Optional.empty());
+        return new Service(name, manifest, "", checksum, 0, List.of(), Optional.empty());
     }
 }

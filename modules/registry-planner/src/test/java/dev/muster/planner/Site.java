@@ -367,7 +367,8 @@ final class Site {
                 case ASK_RELEASES -> askService(Topic.RELEASES, hosts, service -> service.survey(words));
                 case ASK_RESULT -> askService(Topic.RESULT, hosts, service -> service.survey(words));
                 case ASK_CHECK -> askService(Topic.CHECK, hosts, service -> service.check(words.get(0)));
-                case ADMIT_SERVICE -> change(() -> admitted.addAll(words));
+                case NOTE_SERVICE -> change(() -> keys.files.add(words.get(0) + ".service"));
+                case ADMIT_SERVICE, READMIT_SERVICE -> change(() -> admitted.addAll(words));
                 case PREPARE_SERVICE -> changeService(hosts, service -> service.hasUser = true);
                 case INSTALL_SERVICE_CERTIFICATE ->
                     each(hosts, host -> {
