@@ -21,7 +21,10 @@ final class PagesTest {
             Pattern.compile("(?i)\\blevel\\s+\\d|\\[feature\\s+level|(?<![\\d.])0\\.\\d+\\.0\\b");
 
     /** The directories and files of the guide. Each of their pages has one task. */
-    private static final List<String> GUIDE = List.of("docs/using", "docs/operating/deploy-jar.md");
+    private static final List<String> GUIDE = List.of(
+            "docs/using",
+            "docs/operating/checklist.md",
+            "docs/operating/deploy-jar.md");
 
     private final List<Document> pages = Repository.files(".md").stream()
             .filter(file -> file.startsWith(Repository.path("docs")))

@@ -72,7 +72,7 @@ final class ManualSiteTest {
 
     @ParameterizedTest
     @CsvSource({
-        "CPU, reference/performance.html",
+        "CPU, operating/checklist.html",
         "rollback, operating/upgrade.html",
         "data directory, reference/files-and-ports.html",
         "certificate expired, operating/security.html"
