@@ -24,7 +24,8 @@ final class PagesTest {
     private static final List<String> GUIDE = List.of(
             "docs/using",
             "docs/operating/checklist.md",
-            "docs/operating/deploy-jar.md");
+            "docs/operating/deploy-jar.md",
+            "docs/operating/upgrade.md");
 
     private final List<Document> pages = Repository.files(".md").stream()
             .filter(file -> file.startsWith(Repository.path("docs")))
@@ -85,6 +86,7 @@ final class PagesTest {
     @Test
     void theGuideNamesNoFeatureLevelAndNoRelease() {
         assertThat(guide().stream()
+                        .filter(page -> !page.file().equals(Repository.path("docs/operating/upgrade.md")))
                         .flatMap(page ->
                                 HISTORY.matcher(page.prose()).results().map(found -> page + ": " + found.group())))
                 .isEmpty();

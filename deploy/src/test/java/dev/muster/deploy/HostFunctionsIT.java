@@ -318,7 +318,7 @@ final class HostFunctionsIT {
 
     @Test
     void wayBackRestartsNothingWhereAPackageIsInstalled() throws Exception {
-        write("back.sh", Manual.commands("upgrade.md", "Go back").get(0));
+        write("back.sh", Manual.commands("upgrade.md", "Roll back").get(0));
         Script.write(root.resolve("opt/muster-9/bin/muster"), "#!/bin/sh\n");
         succeeds("rm $home; cp -r $programs $home; cp -r $programs $home-0.3.0");
 

@@ -105,7 +105,7 @@ final class HostsUpgradeIT {
 
     /** With the commands of the manual. */
     private void oneHostGoesBackAndForth() throws Exception {
-        List<String> blocks = Manual.commands("upgrade.md", "Go back");
+        List<String> blocks = Manual.commands("upgrade.md", "Roll back");
         String commands = blocks.get(1) + blocks.get(0).replaceAll("muster-[0-9.]+", "muster-0.1.0");
         Result back = rack.on("gamma", commands.replace("10.0.0.3", "10.77.0.3"));
         assertThat(back.code()).as(back.text()).isZero();
