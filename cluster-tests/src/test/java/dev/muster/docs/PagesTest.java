@@ -23,6 +23,7 @@ final class PagesTest {
     /** The directories and files of the guide. Each of their pages has one task. */
     private static final List<String> GUIDE = List.of(
             "docs/using",
+            "docs/operating/backup.md",
             "docs/operating/checklist.md",
             "docs/operating/deploy-jar.md",
             "docs/operating/upgrade.md");

@@ -79,7 +79,7 @@ final class HostsConversionIT {
                 "muster access token operator --expires-in 1h --out setup.token; scp setup.token root@beta:/etc/muster");
         rack.succeeds(
                 "beta",
-                Manual.commands("backup.md", "Without hosts.sh setup")
+                Manual.commands("../reference/backups.md", "Without hosts.sh setup")
                         .get(1)
                         .replace(". ./environment", ". tls/environment"));
         awaitService();

@@ -24,7 +24,7 @@ final class Manual {
         }
     }
 
-    /** Returns the blocks of commands under a heading of a page in docs/operating. */
+    /** Returns the blocks of commands under a heading of a page. The path of the page begins at docs/operating. */
     static List<String> commands(String page, String heading) throws IOException {
         String text =
                 Files.readString(Rack.DISTRIBUTION.resolve("docs/operating").resolve(page));
