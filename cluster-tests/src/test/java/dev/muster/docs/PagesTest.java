@@ -24,8 +24,11 @@ final class PagesTest {
     private static final List<String> GUIDE = List.of(
             "docs/using",
             "docs/operating/backup.md",
+            "docs/operating/certificates.md",
             "docs/operating/checklist.md",
             "docs/operating/deploy-jar.md",
+            "docs/operating/security.md",
+            "docs/operating/tls.md",
             "docs/operating/upgrade.md");
 
     private final List<Document> pages = Repository.files(".md").stream()

@@ -75,7 +75,7 @@ final class ManualSiteTest {
         "CPU, operating/checklist.html",
         "rollback, operating/upgrade.html",
         "data directory, reference/files-and-ports.html",
-        "certificate expired, operating/security.html"
+        "certificate expired, operating/certificates.html"
     })
     void theRightPageIsAmongTheFirstThreeResults(String query, String page) {
         Browser browser = search(query);

@@ -65,7 +65,7 @@ final class AccessMatrixTest {
                 + permission.name().substring(PREFIX.length()).toLowerCase(Locale.ROOT) + " | "
                 + String.join(", ", names) + " |"));
 
-        assertThat(Files.readAllLines(Path.of("..", "docs/operating/security.md")))
+        assertThat(Files.readAllLines(Path.of("..", "docs/reference/security.md")))
                 .containsSequence(rows);
     }
 
