@@ -27,8 +27,10 @@ final class PagesTest {
             "docs/operating/certificates.md",
             "docs/operating/checklist.md",
             "docs/operating/deploy-jar.md",
+            "docs/operating/drills.md",
             "docs/operating/security.md",
             "docs/operating/tls.md",
+            "docs/operating/troubleshooting.md",
             "docs/operating/upgrade.md");
 
     private final List<Document> pages = Repository.files(".md").stream()
