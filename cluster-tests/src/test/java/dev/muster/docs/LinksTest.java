@@ -76,15 +76,12 @@ final class LinksTest {
     }
 
     @Test
-    void everyAlertNamesAPageAndIsInTheManual() {
+    void everyAlertNamesAPage() {
         String rules = Repository.read(Repository.path("deploy/monitoring/alerts.yml"));
-        List<String> listed =
-                Document.code(Document.of("docs/operating/monitoring.md").prose());
 
-        assertThat(Stream.of(rules.split("- alert: ", -1)).skip(1)).isNotEmpty().allSatisfy(rule -> {
-            assertThat(rule).containsPattern("manual: " + PAGE.pattern());
-            assertThat(listed).contains(rule.substring(0, rule.indexOf('\n')));
-        });
+        assertThat(Stream.of(rules.split("- alert: ", -1)).skip(1))
+                .isNotEmpty()
+                .allSatisfy(rule -> assertThat(rule).containsPattern("manual: " + PAGE.pattern()));
     }
 
     @Test

@@ -28,6 +28,7 @@ final class PagesTest {
             "docs/operating/checklist.md",
             "docs/operating/deploy-jar.md",
             "docs/operating/drills.md",
+            "docs/operating/monitoring.md",
             "docs/operating/security.md",
             "docs/operating/tls.md",
             "docs/operating/troubleshooting.md",
