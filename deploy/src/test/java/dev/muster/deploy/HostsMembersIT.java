@@ -117,8 +117,9 @@ final class HostsMembersIT {
 
     /** With the commands of the manual. A new cluster then starts on the same host. */
     private void installationIsRemoved() throws Exception {
-        isDone(rack.shell(
-                Manual.commands("hosts.md", "Remove an installation").get(0).replace("alpha beta gamma", "delta")));
+        isDone(rack.shell(Manual.commands("../reference/hosts.md", "Remove an installation")
+                .get(0)
+                .replace("alpha beta gamma", "delta")));
         assertThat(rack.on("delta", "pgrep java").text()).isEmpty();
         succeeds("up", DELTA);
         assertThat(isDone(rack.muster("services", "ls", "--write-out", "simple", "--endpoints", "[" + DELTA + "]:7440"))
