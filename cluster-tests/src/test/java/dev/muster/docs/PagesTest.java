@@ -30,6 +30,7 @@ final class PagesTest {
             "docs/operating/deploy-jar.md",
             "docs/operating/drills.md",
             "docs/operating/hosts.md",
+            "docs/operating/maintenance.md",
             "docs/operating/members.md",
             "docs/operating/missing-instance.md",
             "docs/operating/monitoring.md",
