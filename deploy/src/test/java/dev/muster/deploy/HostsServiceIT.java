@@ -54,7 +54,7 @@ final class HostsServiceIT {
         services.add("delta", "10.77.0.4");
         rack.copy(files(), "delta", "/root/files");
 
-        String commands = Manual.commands("install.md", "A host that runs only services")
+        String commands = Manual.commands("by-hand.md", "A host that runs only services")
                 .get(1)
                 .replace("alpha:7440,beta:7440,gamma:7440", endpoints);
         Result installed = rack.on("delta", "set -e\ncd /root/files\n" + commands);

@@ -147,10 +147,10 @@ final class HostsStandbyIT {
         String archive = Rack.DISTRIBUTION.getFileName() + ".tar.gz";
         Files.copy(Rack.DISTRIBUTION.resolveSibling(archive), folder.resolve(archive));
         Files.writeString(folder.resolve("orders-1.yaml"), SiteClients.manifest("local"));
-        shell(Manual.commands("install.md", "A host that runs only services").get(0));
+        shell(Manual.commands("by-hand.md", "A host that runs only services").get(0));
         on(
                 "delta",
-                Manual.commands("install.md", "A host that runs only services")
+                Manual.commands("by-hand.md", "A host that runs only services")
                         .get(1)
                         .replace(FIRST_NODES, BOTH_SITES));
         shell(manual("A cluster with one user", 0));

@@ -110,7 +110,7 @@ final class SystemdIT {
         awaitListed();
         assertThat(run("muster events ls --namespace muster --service keeper")).containsIgnoringCase("deregistered");
 
-        run(Manual.commands("install.md", "A keeper that runs as root").get(0));
+        run(Manual.commands("by-hand.md", "A keeper that runs as root").get(0));
         awaitListed();
         run("muster keeper restart orders");
         assertThat(run("stat -c %U /var/lib/muster-keeper/control /var/lib/muster"))
