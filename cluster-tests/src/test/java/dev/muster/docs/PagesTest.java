@@ -34,9 +34,11 @@ final class PagesTest {
             "docs/operating/install.md",
             "docs/operating/maintenance.md",
             "docs/operating/members.md",
+            "docs/operating/memory.md",
             "docs/operating/missing-instance.md",
             "docs/operating/monitoring.md",
             "docs/operating/security.md",
+            "docs/operating/sharing.md",
             "docs/operating/tls.md",
             "docs/operating/troubleshooting.md",
             "docs/operating/upgrade.md");
