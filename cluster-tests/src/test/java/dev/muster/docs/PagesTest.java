@@ -37,6 +37,7 @@ final class PagesTest {
             "docs/operating/memory.md",
             "docs/operating/missing-instance.md",
             "docs/operating/monitoring.md",
+            "docs/operating/network.md",
             "docs/operating/security.md",
             "docs/operating/sharing.md",
             "docs/operating/tls.md",
