@@ -38,8 +38,10 @@ final class PagesTest {
             "docs/operating/missing-instance.md",
             "docs/operating/monitoring.md",
             "docs/operating/network.md",
+            "docs/operating/pods.md",
             "docs/operating/security.md",
             "docs/operating/sharing.md",
+            "docs/operating/sites.md",
             "docs/operating/tls.md",
             "docs/operating/troubleshooting.md",
             "docs/operating/upgrade.md");
