@@ -30,6 +30,7 @@ final class PagesTest {
             "docs/operating/convert.md",
             "docs/operating/deploy-jar.md",
             "docs/operating/drills.md",
+            "docs/operating/failback.md",
             "docs/operating/hosts.md",
             "docs/operating/install.md",
             "docs/operating/maintenance.md",
@@ -42,6 +43,7 @@ final class PagesTest {
             "docs/operating/security.md",
             "docs/operating/sharing.md",
             "docs/operating/sites.md",
+            "docs/operating/standby.md",
             "docs/operating/tls.md",
             "docs/operating/troubleshooting.md",
             "docs/operating/upgrade.md");

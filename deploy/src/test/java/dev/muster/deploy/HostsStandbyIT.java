@@ -313,7 +313,12 @@ final class HostsStandbyIT {
     }
 
     private static String manual(String heading, int block) throws Exception {
-        return Manual.commands("standby.md", heading).get(block);
+        String page = switch (heading) {
+            case "Move back", "Prepare again" -> "failback.md";
+            case "A cluster with one user" -> "../reference/standby.md";
+            default -> "standby.md";
+        };
+        return Manual.commands(page, heading).get(block);
     }
 
     /** Runs commands where the operator works. */
