@@ -102,7 +102,8 @@ final class HostsServiceIT {
         Result scheduled = rack.on(
                 "delta",
                 "set -e\n"
-                        + Manual.commands("../reference/backups.md", "Without hosts.sh setup").get(1));
+                        + Manual.commands("../reference/backups.md", "Without hosts.sh setup")
+                                .get(1));
 
         assertThat(scheduled.code()).as(scheduled.text()).isZero();
         await("the first backup")
