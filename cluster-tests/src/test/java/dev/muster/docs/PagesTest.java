@@ -21,7 +21,33 @@ final class PagesTest {
             Pattern.compile("(?i)\\blevel\\s+\\d|\\[feature\\s+level|(?<![\\d.])0\\.\\d+\\.0\\b");
 
     /** The directories and files of the guide. Each of their pages has one task. */
-    private static final List<String> GUIDE = List.of("docs/using", "docs/operating/deploy-jar.md", "docs/operating/keeper-memory.md");
+    private static final List<String> GUIDE = List.of(
+            "docs/using",
+            "docs/operating/backup.md",
+            "docs/operating/by-hand.md",
+            "docs/operating/certificates.md",
+            "docs/operating/checklist.md",
+            "docs/operating/convert.md",
+            "docs/operating/deploy-jar.md",
+            "docs/operating/drills.md",
+            "docs/operating/failback.md",
+            "docs/operating/hosts.md",
+            "docs/operating/install.md",
+            "docs/operating/keeper-memory.md",
+            "docs/operating/maintenance.md",
+            "docs/operating/members.md",
+            "docs/operating/memory.md",
+            "docs/operating/missing-instance.md",
+            "docs/operating/monitoring.md",
+            "docs/operating/network.md",
+            "docs/operating/pods.md",
+            "docs/operating/security.md",
+            "docs/operating/sharing.md",
+            "docs/operating/sites.md",
+            "docs/operating/standby.md",
+            "docs/operating/tls.md",
+            "docs/operating/troubleshooting.md",
+            "docs/operating/upgrade.md");
 
     private final List<Document> pages = Repository.files(".md").stream()
             .filter(file -> file.startsWith(Repository.path("docs")))
@@ -82,6 +108,7 @@ final class PagesTest {
     @Test
     void theGuideNamesNoFeatureLevelAndNoRelease() {
         assertThat(guide().stream()
+                        .filter(page -> !page.file().equals(Repository.path("docs/operating/upgrade.md")))
                         .flatMap(page ->
                                 HISTORY.matcher(page.prose()).results().map(found -> page + ": " + found.group())))
                 .isEmpty();
