@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.deploy;
 
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -87,6 +89,22 @@ final class KeptClusterIT {
         assertThat(muster(port, Stream.of("events", "ls", "--type", "client", "--timeout", "30s"))
                         .text())
                 .contains("drill_before", "drill_after", "leader-kill of n", "restore of a backup: acknowledged");
+    }
+
+    @Test
+    void restoreDrillWorksWithTlsAndRestrictedAccess() throws Exception {
+        String advice = cluster("up", "--secure", "--base-port", Integer.toString(FreePorts.forNodes(3))).text();
+        Map<String, String> variables = Pattern.compile("(MUSTER_\\w+)=(\\S+)")
+                .matcher(advice)
+                .results()
+                .collect(Collectors.toMap(found -> found.group(1), found -> found.group(2), (first, last) -> last));
+
+        Result result = Script.run(
+                Duration.ofMinutes(3), folder, variables, Path.of("muster").toAbsolutePath().toString(), "drill", "restore", "-w", "json");
+
+        assertThat(variables).containsKeys("MUSTER_ENDPOINTS", "MUSTER_CERT");
+        assertThat(result.code()).as(result::text).isZero();
+        assertThat(result.text()).contains("\"lost\": 0");
     }
 
     private Result muster(int port, Stream<String> arguments) throws IOException, InterruptedException {

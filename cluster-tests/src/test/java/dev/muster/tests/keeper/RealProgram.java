@@ -72,7 +72,7 @@ enum RealProgram {
 
     private static String spring(Path jdk, String options, Path folder) throws IOException {
         // Links keep the command line short.
-        Path jars = Files.createDirectories(folder.resolve("lib"));
+        Path jars = Files.createTempDirectory(folder, "lib");
         for (Path jar : springJars()) {
             Files.createSymbolicLink(jars.resolve(jar.getFileName()), jar);
         }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.drill;
 
+import dev.muster.cli.context.CommandSettings;
+import dev.muster.config.node.Endpoints;
+import java.util.List;
 import dev.muster.backup.Restore;
 import dev.muster.cli.backup.BackupCommand;
 import dev.muster.cli.cluster.ClusterNodes;
@@ -81,14 +84,20 @@ final class RestoreDrill {
                         "--listen=" + endpoint,
                         "--peers=" + NODE + "=" + endpoint,
                         "--preset=local",
-                        // A configuration in the environment may name a standby site, which has no part in the drill.
-                        "--standby=")
+                        // A configuration in the environment may name a standby site, or the certificate of another node.
+                        "--standby=",
+                        "--tls.mode=off")
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("log").toFile())
                 .start());
         try {
-            return context.withClientFor(endpoint, restoredClient -> {
-                boolean recovered = drill.tryAwait("the restored node serves", () -> serves(restoredClient, endpoint));
+            Path file = folder.resolve("data").resolve("operator-token");
+            Optional<String> token = drill.tryAwait("the restored node has started", () -> file.toFile().length() > 0)
+                    ? Optional.of(FileProblem.unchecked(() -> Files.readString(file)).strip())
+                    : Optional.empty();
+            return context.callWithoutDiscovery(settingsFor(endpoint, token), restoredClient -> {
+                boolean recovered = token.isPresent()
+                        && drill.tryAwait("the restored node serves", () -> serves(restoredClient, endpoint));
                 long lost = before.size();
                 if (recovered) {
                     lost = AckedLoad.missing(before, restoredClient);
@@ -111,6 +120,19 @@ final class RestoreDrill {
         } finally {
             kill(node);
         }
+    }
+
+    /** The restored node has no TLS, and keeps the access rules of the backup. So the caller's certificate is of no use there. */
+    private CommandSettings settingsFor(String endpoint, Optional<String> token) {
+        CommandSettings own = context.settings();
+        return new CommandSettings(
+                new Endpoints(List.of(endpoint), "the restored node"),
+                false,
+                own.namespace(),
+                own.format(),
+                own.timeout(),
+                token.map(text -> () -> text),
+                Optional.empty());
     }
 
     private static boolean serves(MusterClient restoredClient, String endpoint) {

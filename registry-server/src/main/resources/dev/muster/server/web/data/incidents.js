@@ -32,7 +32,7 @@ export const INCIDENTS = new Map(
 export const KEEPER_EVENTS = 'client,client-interrupted,keeper-lost,keeper-back';
 
 /** The fields of an incident, and the marker by which a keeper recognizes its events: time, id and position in its journal. */
-const ENDING = /(?: \{([^\s{}]+)\})? \[\d{4}-\S+Z (\S+) \S+#\d+\]/;
+const ENDING = /(?: \{([^\s{}]+)\})? \[\d{4}-\S+Z (\S+) (\S+)#\d+\]/;
 
 /** @param {string} text */
 export const withoutMarker = (text) => text.replace(ENDING, '');
@@ -42,7 +42,7 @@ export const withoutMarker = (text) => text.replace(ENDING, '');
  * @param {string} cause
  */
 export function parseCause(cause) {
-  const [, fields, id = ''] = ENDING.exec(cause) ?? [];
+  const [, fields, id = '', journal = ''] = ENDING.exec(cause) ?? [];
   const [unit, ...text] = withoutMarker(cause).split(':');
-  return { unit, text: text.join(':').trim(), id, fields: Object.fromEntries(new URLSearchParams(fields)) };
+  return { unit, text: text.join(':').trim(), id, journal, fields: Object.fromEntries(new URLSearchParams(fields)) };
 }

@@ -67,10 +67,10 @@ export async function readIncidents(filter = {}) {
   /** @type {Map<string, Incident>} */
   const incidents = new Map();
   for (const event of reports.events.filter(({ kind }) => INCIDENTS.has(kind)).reverse()) {
-    const { unit, id, fields } = parseCause(event.cause);
+    const { unit, id, journal, fields } = parseCause(event.cause);
     const keeper = hosts.get(String(event.session)) ?? String(event.session);
     // The reports of a probe have the id of the restart that has started their process.
-    const key = JSON.stringify([keeper, unit, id || event.sequence, /^process_(un)?ready/.test(event.kind)]);
+    const key = JSON.stringify([journal, unit, id || event.sequence, /^process_(un)?ready/.test(event.kind)]);
     const known = incidents.get(key) ?? { key, keeper, unit, id, events: [], fields: {} };
     incidents.set(key, { ...known, events: [...known.events, event], fields: { ...known.fields, ...fields } });
   }
