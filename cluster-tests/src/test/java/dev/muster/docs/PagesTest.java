@@ -18,7 +18,7 @@ final class PagesTest {
     private static final int MAX_CELL_WORDS = 30;
     private static final int MAX_USING_WORDS = 9_000;
     private static final Pattern HISTORY =
-            Pattern.compile("(?i)\\blevel\\s+\\d|\\[feature\\s+level|(?<![\\d.])0\\.\\d+\\.0\\b");
+            Pattern.compile("(?i)\\blevel\\s+\\d|\\[feature\\s+level|(?<![\\d.])0\\.\\d+\\.0\\b(?!\\.\\d)");
 
     /** The directories and files of the guide. Each of their pages has one task. */
     private static final List<String> GUIDE = List.of(
@@ -33,7 +33,10 @@ final class PagesTest {
             "docs/operating/failback.md",
             "docs/operating/hosts.md",
             "docs/operating/install.md",
+            "docs/operating/keeper-deploy.md",
+            "docs/operating/keeper-examples.md",
             "docs/operating/keeper-memory.md",
+            "docs/operating/keeper.md",
             "docs/operating/maintenance.md",
             "docs/operating/members.md",
             "docs/operating/memory.md",
@@ -41,6 +44,7 @@ final class PagesTest {
             "docs/operating/monitoring.md",
             "docs/operating/network.md",
             "docs/operating/pods.md",
+            "docs/operating/proxies.md",
             "docs/operating/security.md",
             "docs/operating/sharing.md",
             "docs/operating/sites.md",
