@@ -27,6 +27,7 @@ final class PagesTest {
             "docs/operating/by-hand.md",
             "docs/operating/certificates.md",
             "docs/operating/checklist.md",
+            "docs/operating/console.md",
             "docs/operating/convert.md",
             "docs/operating/deploy-jar.md",
             "docs/operating/drills.md",
