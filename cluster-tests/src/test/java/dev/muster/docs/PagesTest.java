@@ -38,6 +38,8 @@ final class PagesTest {
             "docs/operating/keeper-examples.md",
             "docs/operating/keeper-memory.md",
             "docs/operating/keeper.md",
+            "docs/operating/kubernetes-backup.md",
+            "docs/operating/kubernetes.md",
             "docs/operating/maintenance.md",
             "docs/operating/members.md",
             "docs/operating/memory.md",

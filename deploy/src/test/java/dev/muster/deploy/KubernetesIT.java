@@ -157,10 +157,10 @@ final class KubernetesIT {
                 + "muster-4=muster-4.muster.reg.svc:7440 exec muster server";
         start("muster-3", "sh", "-c", five);
         start("muster-4", "sh", "-c", five);
-        runManual("More or fewer nodes", 0);
+        runManual("kubernetes.md", "More or fewer nodes", 0);
         awaitMembers(5);
 
-        runManual("More or fewer nodes", 1);
+        runManual("kubernetes.md", "More or fewer nodes", 1);
         rack.stopContainer("muster-4");
         rack.stopContainer("muster-3");
         awaitMembers(3);
@@ -168,7 +168,7 @@ final class KubernetesIT {
 
     /** Runs the container of backup.yaml until its script has copied a backup. Returns the copy. */
     private Path regularBackup() throws Exception {
-        runManual("Backups", 1);
+        runManual("kubernetes-backup.md", "Backups", 1);
         JsonObject backups = Manifests.read(BACKUP).get("StatefulSet/muster-backup");
         List<String> command = new ArrayList<>(List.of("env"));
         command.addAll(variables(backups));
@@ -228,9 +228,9 @@ final class KubernetesIT {
     }
 
     /** Runs the lines of a block that begin with "kubectl exec". */
-    private void runManual(String heading, int block) throws Exception {
+    private void runManual(String page, String heading, int block) throws Exception {
         String exec = "kubectl exec muster-0 -c muster -- ";
-        List<String> lines = Manual.commands("kubernetes.md", heading)
+        List<String> lines = Manual.commands(page, heading)
                 .get(block)
                 .lines()
                 .filter(line -> line.startsWith(exec))

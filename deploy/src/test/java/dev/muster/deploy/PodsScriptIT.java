@@ -143,18 +143,18 @@ final class PodsScriptIT {
     void restoreChangesNoDataBeforeEachPodHasVerifiedTheBackup() throws Exception {
         install(manual("Install", 0));
         String claims = succeeds(CLAIMS);
-        succeeds(manual("Backups", 0));
+        succeeds(backupManual("Backups", 0));
         byte[] saved = Files.readAllBytes(folder.resolve("muster.backup"));
         succeeds("muster services register orders/later --endpoint grpc://10.0.0.6:8080");
 
         Path loss = Files.createFile(folder.resolve("pods/lose-output"));
-        fails(7, manual("Backups", 0));
+        fails(7, backupManual("Backups", 0));
         assertThat(folder.resolve("muster.backup")).hasBinaryContent(saved);
         assertThat(folder).isDirectoryNotContaining("glob:**.new");
         Files.delete(loss);
 
         fails(7, "head -c -1 muster.backup >cut.backup; pods.sh restore cut.backup --yes");
-        assertThat(fails(4, manual("Restore", 0))).contains("the cluster serves");
+        assertThat(fails(4, backupManual("Restore", 0))).contains("the cluster serves");
         assertThat(pods.stops()).isEmpty();
 
         loss = Files.createFile(folder.resolve("pods/muster-0/lose-input"));
@@ -164,7 +164,7 @@ final class PodsScriptIT {
         assertThat(fails(4, "pods.sh restart")).contains("another command holds nodes");
         Files.delete(loss);
 
-        succeeds(manual("Restore", 0));
+        succeeds(backupManual("Restore", 0));
         assertThat(succeeds("muster services get orders")).contains("first").doesNotContain("later");
         assertThat(succeeds(CLAIMS)).isEqualTo(claims);
         assertThat(succeeds("ls pods/*/data/before-restore/*/identity").lines()).hasSize(3);
@@ -173,7 +173,7 @@ final class PodsScriptIT {
     @Test
     void lastVolumeBecomesANewCluster() throws Exception {
         install(manual("Install", 1));
-        assertThat(fails(4, manual("Only one volume is left", 0))).contains("the cluster serves");
+        assertThat(fails(4, backupManual("Only one volume is left", 0))).contains("the cluster serves");
         await().atMost(SOON)
                 .until(() -> succeeds("muster services get orders --consistency local --endpoints "
                                 + pods.endpoints().split(",", -1)[2] + " || true")
@@ -185,7 +185,7 @@ final class PodsScriptIT {
         pods.repair("muster-1");
         awaitReady();
 
-        succeeds(manual("Only one volume is left", 0));
+        succeeds(backupManual("Only one volume is left", 0));
 
         assertThat(succeeds("muster services get orders")).contains("first");
     }
@@ -193,7 +193,7 @@ final class PodsScriptIT {
     @Test
     void nodeWithDamagedDataJoinsAgain() throws Exception {
         install(manual("Install", 1));
-        assertThat(fails(4, manual("A node exits with code 77", 0)))
+        assertThat(fails(4, backupManual("A node exits with code 77", 0)))
                 .contains("not ready: none (expected: only muster-1)");
         pods.fail("muster-1");
         succeeds("rm -r pods/muster-1/data/raft");
@@ -201,7 +201,7 @@ final class PodsScriptIT {
         await().atMost(SOON).until(() -> pods.exitCodes().contains(77));
         awaitReady("muster-0", "muster-2");
 
-        succeeds(manual("A node exits with code 77", 0));
+        succeeds(backupManual("A node exits with code 77", 0));
 
         assertThat(succeeds("muster status")).contains("3 of 3 members serve");
         assertThat(succeeds("find pods/muster-1 -name identity").lines())
@@ -282,6 +282,10 @@ final class PodsScriptIT {
 
     private static String manual(String heading, int block) throws IOException {
         return Manual.commands("kubernetes.md", heading).get(block);
+    }
+
+    private static String backupManual(String heading, int block) throws IOException {
+        return Manual.commands("kubernetes-backup.md", heading).get(block);
     }
 
     private String succeeds(String commands) throws Exception {
