@@ -105,6 +105,10 @@ public final class DumpAnalyzer implements AutoCloseable {
             }
             String text = new String(
                     output.readNBytes(Math.min(output.available(), MAX_OUTPUT_BYTES)), StandardCharsets.UTF_8);
+            if (analysis.exitValue() != 0 && text.contains(ClassNotFoundException.class.getName())) {
+                throw new IOException("the user of the analysis cannot read the installation of Muster (expected: a"
+                        + " directory that all users can read, such as /opt/muster)");
+            }
             if (analysis.exitValue() != 0) {
                 throw new IOException(text.isBlank() ? "the analysis exited with " + analysis.exitValue() : text);
             }

@@ -60,6 +60,10 @@ final class LimitWatch {
             return Optional.empty();
         }
         hasGrown |= bytes > MIN_GROWTH * startBytes;
+        if (!hasGrown && now.isBefore(aboveSince.plus(MinimumDistance.FIRST))) {
+            // A fast leak will have grown by then, and should not be reported as a need of the start.
+            return Optional.empty();
+        }
         List<Sample> samples = new ArrayList<>(course);
         samples.add(sample);
         return Optional.of(MemoryError.of(MemoryErrorKind.LIMIT, true, now)

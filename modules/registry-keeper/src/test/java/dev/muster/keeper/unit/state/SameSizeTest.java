@@ -163,6 +163,7 @@ final class SameSizeTest {
         use(100, age -> 3 * age);
 
         assertThat(host.programs).containsOnlyKeys(2L);
+        assertThat(host.memoryIncidents()).noneMatch(text -> text.startsWith("WITHOUT"));
     }
 
     @Test
