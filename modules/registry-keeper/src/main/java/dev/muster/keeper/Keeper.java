@@ -109,8 +109,10 @@ final class Keeper implements AutoCloseable {
                         KeeperRegistration.key(config.host()),
                         new HostAddress(config.endpoints()),
                         new RegistrationListener());
-        KeeperContext context = context(config, guard);
-        analyzer = context.analyzer();
+        Processes processes = new Processes();
+        IncidentArchive archive = IncidentArchive.open(config.archive(), ArchiveBounds.DEFAULT, new SteadyClock());
+        analyzer = new DumpAnalyzer(archive, processes::availableMemory);
+        KeeperContext context = context(config, guard, processes, archive);
 
         KeeperContext.RegistryAccess access = registryAccess(registrations, client);
         ownRegistration =
@@ -261,10 +263,9 @@ final class Keeper implements AutoCloseable {
         }
     }
 
-    private KeeperContext context(KeeperConfig config, LogGuard guard) throws IOException {
-        Processes processes = new Processes();
+    private KeeperContext context(KeeperConfig config, LogGuard guard, Processes processes, IncidentArchive archive)
+            throws IOException {
         IncidentUploader upload = uploader;
-        IncidentArchive archive = IncidentArchive.open(config.archive(), ArchiveBounds.DEFAULT, new SteadyClock());
         return new KeeperContext(
                 config.data(),
                 clock,
@@ -278,7 +279,7 @@ final class Keeper implements AutoCloseable {
                 new PortAllocator(config.firstPort(), config.lastPort()),
                 journal,
                 archive,
-                new DumpAnalyzer(archive, processes::availableMemory),
+                analyzer,
                 incident -> Optional.ofNullable(upload).ifPresent(IncidentUploader::wake),
                 guard,
                 new TreeMap<>(),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.analysis;
 
+import dev.muster.keeper.incident.DumpAnalysis;
 import dev.muster.host.DaemonThreads;
 import dev.muster.keeper.diagnostics.Diagnostics;
 import dev.muster.keeper.incident.IncidentArchive;
@@ -30,15 +31,12 @@ import java.util.stream.Stream;
  * Analyses the heap dumps of bundles one after the other, each in a process of its own: at the lowest priority, with limits of time and
  * memory, and never as root. That process cannot enter the archive, and gets the dump as its standard input. Thread-safe.
  */
-public final class DumpAnalyzer implements AutoCloseable {
+public final class DumpAnalyzer implements DumpAnalysis, AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final long MIN_HEAP_BYTES = 64L << 20;
     private static final long MAX_HEAP_BYTES = 4L << 30;
     private static final int MAX_OUTPUT_BYTES = 8 << 10;
     private static final int MAX_REASON_CHARS = 300;
-
-    /** The text and the fields of the incident that names the holder, or says why that is unknown. */
-    public record Report(String text, Map<String, String> fields) {}
 
     private final ExecutorService thread = Executors.newSingleThreadExecutor(DaemonThreads.named("muster-analysis"));
     private final IncidentArchive archive;
@@ -60,11 +58,8 @@ public final class DumpAnalyzer implements AutoCloseable {
         this.timeout = timeout;
     }
 
-    /**
-     * The result is empty if the bundle has no dump. That also bounds the queue, because the archive deletes old bundles.
-     *
-     * @param user the user of the unit; empty for that of the keeper
-     */
+    /** The archive deletes old bundles, which bounds the work in the queue. */
+    @Override
     public CompletableFuture<Optional<Report>> analyse(String bundle, Optional<String> user) {
         return CompletableFuture.supplyAsync(
                 () -> archive.open(bundle)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.analysis;
 
+import dev.muster.keeper.incident.DumpAnalysis;
 import com.google.gson.Gson;
 import dev.muster.heap.Holder;
 import dev.muster.heap.LeakPath;
@@ -95,13 +96,13 @@ record Finding(long heapBytes, String holder, long bytes, List<Step> path) {
         return JSON.toJson(this);
     }
 
-    DumpAnalyzer.Report toReport() {
+    DumpAnalysis.Report toReport() {
         if (holder.isEmpty()) {
-            return new DumpAnalyzer.Report(
+            return new DumpAnalysis.Report(
                     "no field holds " + LeakPath.MIN_PERCENT + "% of the heap of " + mebibytes(heapBytes),
                     Map.of("heap", Long.toString(heapBytes)));
         }
-        return new DumpAnalyzer.Report(
+        return new DumpAnalysis.Report(
                 holder + " holds " + percent(bytes, heapBytes) + "% of the heap (" + mebibytes(bytes) + ")",
                 Map.of(
                         "heap", Long.toString(heapBytes),

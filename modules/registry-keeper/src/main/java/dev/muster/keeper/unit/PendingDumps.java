@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit;
 
-import dev.muster.keeper.analysis.DumpAnalyzer;
+import dev.muster.keeper.incident.DumpAnalysis;
 import dev.muster.keeper.unit.lifecycle.Action;
 import dev.muster.keeper.unit.lifecycle.Phase;
 import dev.muster.keeper.unit.lifecycle.UnitProcess;
@@ -13,10 +13,10 @@ import java.util.concurrent.CompletableFuture;
 
 /** The bundles of a unit whose analysis waits, because it would compete with their process or with a start. Confined to the keeper's event loop. */
 final class PendingDumps {
-    private final DumpAnalyzer analyzer;
+    private final DumpAnalysis analyzer;
     private final List<Action.Diagnose> waiting = new ArrayList<>();
 
-    PendingDumps(DumpAnalyzer analyzer) {
+    PendingDumps(DumpAnalysis analyzer) {
         this.analyzer = analyzer;
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.analysis;
 
+import dev.muster.keeper.incident.DumpAnalysis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -45,7 +46,7 @@ final class DumpAnalyzerTest {
 
     @Test
     void namesTheHolderOfACompressedDump() throws Exception {
-        DumpAnalyzer.Report report = analyse(SampleDump.gzip(SampleDump.of("A,\nLL", 1_000)), ROOM, TIMEOUT);
+        DumpAnalysis.Report report = analyse(SampleDump.gzip(SampleDump.of("A,\nLL", 1_000)), ROOM, TIMEOUT);
 
         assertThat(report.text()).startsWith("shop.Node.A??LL holds 100% of the heap");
         assertThat(report.fields()).containsEntry("path", "100,1,static Node.A??LL,Node[],1;100,1,,Node;100,1,next,Node");
@@ -92,7 +93,7 @@ final class DumpAnalyzerTest {
         String name = "\"" + "\\u202e€".repeat(2_000) + "\"";
         String step = "{percent: 900, objects: -1, reference: " + name + ", className: " + name + "}";
 
-        DumpAnalyzer.Report report = Finding.parse(
+        DumpAnalysis.Report report = Finding.parse(
                         "{heapBytes: 0, bytes: 9, holder: " + name + ", path: [" + (step + ",").repeat(50) + step + "]}")
                 .orElseThrow()
                 .toReport();
@@ -111,7 +112,7 @@ final class DumpAnalyzerTest {
                 .findFirst();
     }
 
-    private DumpAnalyzer.Report analyse(byte[] dump, long room, Duration timeout) throws Exception {
+    private DumpAnalysis.Report analyse(byte[] dump, long room, Duration timeout) throws Exception {
         try (DumpAnalyzer analyzer = new DumpAnalyzer(archive, () -> room, classPath(), timeout)) {
             return analyzer.analyse(store(dump), Optional.empty()).get().orElseThrow();
         }

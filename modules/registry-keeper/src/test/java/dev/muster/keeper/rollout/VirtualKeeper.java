@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.rollout;
 
-import dev.muster.keeper.analysis.DumpAnalyzer;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.ServiceView;
@@ -74,7 +73,7 @@ final class VirtualKeeper implements KeeperContext.RegistryAccess, AutoCloseable
                 new PortAllocator(22_000, 22_999),
                 journal,
                 archive,
-                new DumpAnalyzer(archive, () -> 0),
+                (bundle, user) -> CompletableFuture.completedFuture(Optional.empty()),
                 incident -> {},
                 new LogGuard(data.resolve("log-links"), 1 << 20),
                 new TreeMap<>(),

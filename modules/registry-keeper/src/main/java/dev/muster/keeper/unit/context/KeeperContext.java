@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit.context;
 
-import dev.muster.keeper.analysis.DumpAnalyzer;
+import dev.muster.keeper.incident.DumpAnalysis;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.ServiceView;
@@ -69,7 +69,7 @@ public record KeeperContext(
         PortAllocator ports,
         IncidentJournal journal,
         IncidentArchive archive,
-        DumpAnalyzer analyzer,
+        DumpAnalysis analyzer,
         Consumer<Incident> onIncident,
         LogGuard logs,
         Map<String, Routes> proxies,
