@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.testing;
 
-import dev.muster.support.Jvm;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.support.Child;
+import dev.muster.support.Jvm;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -94,7 +94,11 @@ public final class KeeperHost implements BeforeEachCallback, AfterEachCallback {
                 Class.forName("dev.muster.heap.Holder"),
                 Class.forName("com.google.gson.Gson"));
         List<String> command = new ArrayList<>(List.of(
-                Jvm.JAVA, "-XX:TieredStopAtLevel=1", "-cp", copies + ":" + System.getProperty("java.class.path"), MAIN));
+                Jvm.JAVA,
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                copies + ":" + System.getProperty("java.class.path"),
+                MAIN));
         command.addAll(arguments(List.of(cluster.endpoints()), flags));
         Child keeper = Child.of(command).noInput().start(folder.resolve("keeper.log"));
         keepers.add(keeper);

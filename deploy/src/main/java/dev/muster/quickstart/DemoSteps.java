@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.quickstart;
 
-import dev.muster.reserved.IncidentFields;
-import dev.muster.reserved.IncidentType;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import dev.muster.client.EventQuery;
 import dev.muster.client.EventStream;
 import dev.muster.client.EventType;
 import dev.muster.client.MusterClient;
 import dev.muster.quickstart.DemoCaller.Identity;
+import dev.muster.reserved.IncidentFields;
+import dev.muster.reserved.IncidentType;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -59,9 +59,10 @@ final class DemoSteps {
         EventStream reports = client.events().tail(incidents, event -> {
             Map<String, String> fields = IncidentFields.parse(event.cause());
             if (event.kind().equals(IncidentType.MEMORY_ERROR_WITH_RESTART_BEFORE.eventKind())) {
-                System.out.println(Boolean.parseBoolean(fields.get("early"))
-                        ? "  the keeper sees that the heap is about to fill up, and starts a second process"
-                        : "  the keeper sees that the heap is full, and starts a second process");
+                System.out.println(
+                        Boolean.parseBoolean(fields.get("early"))
+                                ? "  the keeper sees that the heap is about to fill up, and starts a second process"
+                                : "  the keeper sees that the heap is full, and starts a second process");
             } else if (event.kind().equals(IncidentType.MEMORY_DIAGNOSED.eventKind())) {
                 diagnosis.complete(fields.getOrDefault("holder", ""));
             }
@@ -75,10 +76,13 @@ final class DemoSteps {
             System.out.printf(
                     "  process %d has taken over with %d MiB; %s%n",
                     after.process(), after.heapMebibytes(), caller.summary());
-            String holder = diagnosis.completeOnTimeout("", ANALYSIS_SECONDS, TimeUnit.SECONDS).join();
-            System.out.println(holder.isEmpty()
-                    ? "  'muster keeper incidents' leads to the field that leaks"
-                    : "  the keeper has found the field that leaks: " + holder);
+            String holder = diagnosis
+                    .completeOnTimeout("", ANALYSIS_SECONDS, TimeUnit.SECONDS)
+                    .join();
+            System.out.println(
+                    holder.isEmpty()
+                            ? "  'muster keeper incidents' leads to the field that leaks"
+                            : "  the keeper has found the field that leaks: " + holder);
         }
     }
 

@@ -134,7 +134,9 @@ final class HostsDeployIT {
         operate("muster access delete web");
         rack.succeeds("epsilon", "echo ROTATED=1 >>/etc/muster/secrets.env");
 
-        assertThat(ends(0, deploy("1"))).contains("epsilon gets release").doesNotContain("delta gets release", "warning");
+        assertThat(ends(0, deploy("1")))
+                .contains("epsilon gets release")
+                .doesNotContain("delta gets release", "warning");
 
         assertThat(operate("muster access ls")).containsPattern("(?m)^web .*service.web");
     }
@@ -171,7 +173,8 @@ final class HostsDeployIT {
 
     private void failureOnTheSecondHostReturnsTheFirst() throws Exception {
         assertThat(ends(1, deploy("picky")))
-                .containsSubsequence("epsilon: | no database on this host", "trying to return delta", "has failed on epsilon");
+                .containsSubsequence(
+                        "epsilon: | no database on this host", "trying to return delta", "has failed on epsilon");
 
         assertThat(call("web", "/")).containsOnly("3");
         assertThat(rack.succeeds("epsilon", "muster keeper apply --dry-run")).contains("nothing to change");

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.deploy;
 
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -14,6 +12,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -93,14 +93,22 @@ final class KeptClusterIT {
 
     @Test
     void restoreDrillWorksWithTlsAndRestrictedAccess() throws Exception {
-        String advice = cluster("up", "--secure", "--base-port", Integer.toString(FreePorts.forNodes(3))).text();
+        String advice = cluster("up", "--secure", "--base-port", Integer.toString(FreePorts.forNodes(3)))
+                .text();
         Map<String, String> variables = Pattern.compile("(MUSTER_\\w+)=(\\S+)")
                 .matcher(advice)
                 .results()
                 .collect(Collectors.toMap(found -> found.group(1), found -> found.group(2), (first, last) -> last));
 
         Result result = Script.run(
-                Duration.ofMinutes(3), folder, variables, Path.of("muster").toAbsolutePath().toString(), "drill", "restore", "-w", "json");
+                Duration.ofMinutes(3),
+                folder,
+                variables,
+                Path.of("muster").toAbsolutePath().toString(),
+                "drill",
+                "restore",
+                "-w",
+                "json");
 
         assertThat(variables).containsKeys("MUSTER_ENDPOINTS", "MUSTER_CERT");
         assertThat(result.code()).as(result::text).isZero();

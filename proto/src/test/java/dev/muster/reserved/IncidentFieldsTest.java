@@ -18,7 +18,8 @@ final class IncidentFieldsTest {
 
         assertThat(cause).matches("[ -~]+");
         assertThat(IncidentFields.parse(cause)).isEqualTo(fields);
-        assertThat(IncidentCause.parse(cause)).isEqualTo(new IncidentCause("orders: text {a=b}", Optional.of("orders.m1")));
+        assertThat(IncidentCause.parse(cause))
+                .isEqualTo(new IncidentCause("orders: text {a=b}", Optional.of("orders.m1")));
     }
 
     @Test

@@ -4,11 +4,11 @@ package dev.muster.tests.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.cli.InProcessCli;
 import dev.muster.client.EventQuery;
 import dev.muster.client.EventType;
 import dev.muster.client.MusterClient;
 import dev.muster.testing.ClusterTest;
-import dev.muster.cli.InProcessCli;
 import dev.muster.testing.KeeperHost;
 import dev.muster.testing.TestCluster;
 import dev.muster.tests.keeper.LeakingSpring;
@@ -97,12 +97,21 @@ final class ConsoleLeakTest {
     private static void signInAsReader(TestCluster cluster) throws IOException {
         Path token = cluster.folder().resolve("alice.token");
         for (String command : List.of(
-                "grant admin operator", "token admin", "grant alice reader", "token alice --out=" + token, "restrict")) {
+                "grant admin operator",
+                "token admin",
+                "grant alice reader",
+                "token alice --out=" + token,
+                "restrict")) {
             InProcessCli.Result result = InProcessCli.run(
                     Map.of(
                             "MUSTER_ENDPOINTS", cluster.node(1).endpoint(),
-                            "MUSTER_TOKEN_FILE", cluster.node(1).data().resolve("operator-token").toString()),
-                    Stream.concat(Stream.of("access"), Stream.of(command.split(" ", 3))).toArray(String[]::new));
+                            "MUSTER_TOKEN_FILE",
+                                    cluster.node(1)
+                                            .data()
+                                            .resolve("operator-token")
+                                            .toString()),
+                    Stream.concat(Stream.of("access"), Stream.of(command.split(" ", 3)))
+                            .toArray(String[]::new));
             assertThat(result.exitCode()).as(result.err()).isZero();
         }
         Browser browser = BROWSER.open(cluster.node(1), "");

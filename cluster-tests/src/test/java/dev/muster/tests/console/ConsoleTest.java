@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.tests.console;
 
-import dev.muster.reserved.IncidentFields;
-import dev.muster.reserved.IncidentType;
-import dev.muster.client.InstanceKey;
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,6 +8,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import dev.muster.cli.InProcessCli;
 import dev.muster.client.Change;
+import dev.muster.client.InstanceKey;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.InstanceUpdate;
 import dev.muster.client.LockRequest;
@@ -21,6 +18,8 @@ import dev.muster.client.ServiceInstance;
 import dev.muster.config.check.Check;
 import dev.muster.config.check.CheckProblem;
 import dev.muster.config.check.CheckResult;
+import dev.muster.reserved.IncidentFields;
+import dev.muster.reserved.IncidentType;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.KeeperHost;
 import dev.muster.testing.TestCluster;
@@ -37,6 +36,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -59,9 +59,15 @@ final class ConsoleTest {
     @Test
     void incidentOfAUnitIsOneItemWhoseNamesStayText(TestCluster cluster) throws IOException {
         String markup = "<img src=x onerror=alert(1)>";
-        report(cluster, IncidentType.MEMORY_ERROR_WITH_RESTART_BEFORE, Map.of("kind", "HEAP", "early", "true", "size", "67108864", "course", "60:20,0:80"));
+        report(
+                cluster,
+                IncidentType.MEMORY_ERROR_WITH_RESTART_BEFORE,
+                Map.of("kind", "HEAP", "early", "true", "size", "67108864", "course", "60:20,0:80"));
         report(cluster, IncidentType.MEMORY_ERROR_WITH_RESTART_AFTER, Map.of("outcome", "replaced"));
-        report(cluster, IncidentType.MEMORY_DIAGNOSED, Map.of("heap", "4096", "held", "2048", "holder", markup, "path", "50,1," + markup + ",Map,1;0,0,,"));
+        report(
+                cluster,
+                IncidentType.MEMORY_DIAGNOSED,
+                Map.of("heap", "4096", "held", "2048", "holder", markup, "path", "50,1," + markup + ",Map,1;0,0,,"));
         Browser browser = BROWSER.open(cluster.node(1), "services/default/leaky");
 
         browser.awaitText("Was about to fill its heap of 64.0 MiB, and was replaced.");

@@ -184,7 +184,9 @@ final class EarlierKeeperTest {
                 .extracting(KeptUnit::typeOf)
                 .startsWith(IncidentType.MEMORY_ERROR_WITH_RESTART_BEFORE, IncidentType.INTERRUPTED);
         await("each incident has one outcome").untilAsserted(() -> {
-            Map<String, List<Incident>> byId = unit.incidents().stream().filter(each -> KeptUnit.typeOf(each) != IncidentType.MEMORY_DIAGNOSED).collect(Collectors.groupingBy(Incident::id));
+            Map<String, List<Incident>> byId = unit.incidents().stream()
+                    .filter(each -> KeptUnit.typeOf(each) != IncidentType.MEMORY_DIAGNOSED)
+                    .collect(Collectors.groupingBy(Incident::id));
             for (List<Incident> pair : byId.values()) {
                 assertThat(pair)
                         .extracting(each -> KeptUnit.typeOf(each).isOutcome())

@@ -60,7 +60,8 @@ final class LastingLeakTest {
                         Programs.find("gunicorn") + ", -w, '2', -b, '127.0.0.1:${port.http}', leaking",
                         Versions.SOURCES,
                         "gunicorn"));
-        List<KeptUnit> units = List.of(new KeptUnit(spring, "app"), new KeptUnit(node, "app"), new KeptUnit(gunicorn, "app"));
+        List<KeptUnit> units =
+                List.of(new KeptUnit(spring, "app"), new KeptUnit(node, "app"), new KeptUnit(gunicorn, "app"));
 
         try (Traffic toSpring = call(spring, "spring", cluster);
                 Traffic toNode = call(node, "node", cluster);
@@ -69,15 +70,19 @@ final class LastingLeakTest {
             await("each unit was replaced " + REPLACEMENTS + " times")
                     .atMost(Duration.ofMinutes(2L * REPLACEMENTS + 1))
                     .pollInterval(Duration.ofSeconds(2))
-                    .failFast(() -> all.stream().anyMatch(traffic -> !traffic.failures().isEmpty()))
+                    .failFast(() ->
+                            all.stream().anyMatch(traffic -> !traffic.failures().isEmpty()))
                     .until(() -> units.stream().allMatch(unit -> outcomes(unit).size() >= REPLACEMENTS));
             for (Traffic traffic : all) {
                 traffic.finish();
-                System.out.printf("%d calls answered, %d failed%n", traffic.answered(), traffic.failures().size());
+                System.out.printf(
+                        "%d calls answered, %d failed%n",
+                        traffic.answered(), traffic.failures().size());
                 assertThat(traffic.failures()).isEmpty();
             }
         } finally {
-            units.forEach(unit -> unit.incidents().forEach(each -> System.out.println(each.atMillis() + " " + each.text())));
+            units.forEach(
+                    unit -> unit.incidents().forEach(each -> System.out.println(each.atMillis() + " " + each.text())));
         }
         assertThat(units).allSatisfy(unit -> assertThat(outcomes(unit)).allMatch(text -> text.contains(" is gone")));
         assertThat(units.get(0).heapMegabytes()).isEqualTo(128);

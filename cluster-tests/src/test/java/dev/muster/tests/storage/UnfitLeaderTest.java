@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.tests.storage;
 
-import dev.muster.cli.InProcessCli;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.cli.InProcessCli;
 import dev.muster.client.EventQuery;
 import dev.muster.client.EventType;
 import dev.muster.client.RegistryEvent;
@@ -17,6 +16,7 @@ import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import dev.muster.testing.Workload;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -51,7 +51,8 @@ final class UnfitLeaderTest {
             awaitReason(cluster, term, "slow disk");
 
             slowDisk.repair();
-            assertThat(InProcessCli.run(Map.of("MUSTER_ENDPOINTS", healthy.endpoint()), "status").err())
+            assertThat(InProcessCli.run(Map.of("MUSTER_ENDPOINTS", healthy.endpoint()), "status")
+                            .err())
                     .contains("warning: " + full.name() + ": it is not fit to lead", "disk.reserve");
             healthy.stop();
             assertThat(cluster.awaitLeader()).isSameAs(slow);

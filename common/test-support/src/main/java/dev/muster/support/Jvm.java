@@ -3,11 +3,11 @@ package dev.muster.support;
 
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.util.ArrayList;
 import java.lang.management.ManagementFactory;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.regex.Matcher;
@@ -42,7 +42,8 @@ public final class Jvm {
         List<String> entries = new ArrayList<>();
         for (Class<?> type : types) {
             entries.add(copies.resolve(type.getName()).toString());
-            Child.of("cp", "-R", classPathOf(type), entries.get(entries.size() - 1)).runOrFail();
+            Child.of("cp", "-R", classPathOf(type), entries.get(entries.size() - 1))
+                    .runOrFail();
         }
         Child.of("chmod", "-R", "a+rX", copies.toString()).runOrFail();
         Child.of("chmod", "a+x", directory.toString()).runOrFail();

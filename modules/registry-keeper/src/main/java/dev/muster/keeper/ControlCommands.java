@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper;
 
-import dev.muster.keeper.process.ResidentMemory;
 import static dev.muster.keeper.control.Messages.flag;
 import static dev.muster.keeper.control.Messages.message;
 import static dev.muster.keeper.control.Messages.number;
@@ -21,6 +20,7 @@ import dev.muster.keeper.incident.IncidentJournal;
 import dev.muster.keeper.manifest.EnvironmentFile;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Manifests;
+import dev.muster.keeper.process.ResidentMemory;
 import dev.muster.keeper.registration.MaintenanceLookup;
 import dev.muster.keeper.registration.MaintenanceLookup.Answer;
 import dev.muster.keeper.rollout.HostUnits;

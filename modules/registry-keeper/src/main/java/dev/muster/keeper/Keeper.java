@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper;
 
-import dev.muster.keeper.analysis.DumpAnalyzer;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.ServiceView;
 import dev.muster.host.DaemonThreads;
+import dev.muster.keeper.analysis.DumpAnalyzer;
 import dev.muster.keeper.control.ControlSocket;
 import dev.muster.keeper.disk.LogGuard;
 import dev.muster.keeper.history.Histories;

@@ -285,8 +285,8 @@ final class MemoryRecoveryTest {
         host.start();
         long pid = host.awaitReady("orders");
 
-        await().until(() -> Files.exists(folder.resolve("passed2"))
-                || !decisions().isEmpty());
+        await().until(() ->
+                Files.exists(folder.resolve("passed2")) || !decisions().isEmpty());
 
         assertThat(decisions()).isEmpty();
         assertThat(host.pid("orders")).isEqualTo(pid);
@@ -467,7 +467,9 @@ final class MemoryRecoveryTest {
 
     /** The analysis of a dump adds its incident at any later time. */
     private List<String> decisions() {
-        return host.incidents("orders").stream().filter(line -> !line.startsWith("MEMORY_DIAGNOSED")).toList();
+        return host.incidents("orders").stream()
+                .filter(line -> !line.startsWith("MEMORY_DIAGNOSED"))
+                .toList();
     }
 
     private void awaitIncident(String type) {

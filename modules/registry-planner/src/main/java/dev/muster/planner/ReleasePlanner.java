@@ -177,20 +177,25 @@ final class ReleasePlanner {
             if (now.isEmpty()) {
                 found.add(host.host() + " does not answer: " + reason(host.host(), answers));
             } else {
-                isAstray |= failed.isPresent() ? !hasReturned(host, now.get(), target) : !now.get().has(target);
+                isAstray |= failed.isPresent()
+                        ? !hasReturned(host, now.get(), target)
+                        : !now.get().has(target);
                 found.add(now.get().describe());
             }
         }
         String outcome = "release " + target + " of " + service.name()
                 + failed.map(ServiceState::host)
-                        .map(host -> (hostsOf(after).contains(host) ? " has failed on " : " has an unknown outcome on ") + host)
+                        .map(host -> (hostsOf(after).contains(host) ? " has failed on " : " has an unknown outcome on ")
+                                + host)
                         .orElse(" is not confirmed");
         if (isAstray) {
             throw plan.fail(
                     PlanBuilder.INCOMPLETE,
                     outcome + ": " + String.join("; ", found)
                             + ". When the cause is removed, run this command again"
-                            + (request.command() == Command.DEPLOY ? ", or take it back with \"hosts.sh rollback\"" : ""));
+                            + (request.command() == Command.DEPLOY
+                                    ? ", or take it back with \"hosts.sh rollback\""
+                                    : ""));
         }
         after.forEach(host -> plan.on(
                 List.of(host.host()),
@@ -206,7 +211,8 @@ final class ReleasePlanner {
         List<String> others = new ArrayList<>(input.folder().hostsOf(service.name()));
         hostsOf(after).forEach(host -> others.remove(host.name()));
         if (!others.isEmpty()) {
-            plan.say(service.name() + " was also deployed to " + String.join(" ", others) + ", where nothing has changed");
+            plan.say(service.name() + " was also deployed to " + String.join(" ", others)
+                    + ", where nothing has changed");
         }
         plan.done(service.name() + " has release " + target + " on " + PlanBuilder.names(hostsOf(after))
                 + (due.isEmpty() ? " already" : ""));
@@ -239,7 +245,8 @@ final class ReleasePlanner {
     }
 
     private static String describeEarlier(ServiceState host) {
-        return host.describe() + ", and " + (host.earlier().isEmpty() ? "no earlier one" : "earlier " + String.join(" ", host.earlier()));
+        return host.describe() + ", and "
+                + (host.earlier().isEmpty() ? "no earlier one" : "earlier " + String.join(" ", host.earlier()));
     }
 
     private static String describe(List<ServiceState> hosts) {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.planner;
 
-import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -10,6 +8,8 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -40,7 +40,8 @@ record Service(
     private static final Pattern OWN_KEY = Pattern.compile("(?m)^(user|release) *:");
 
     /** What precedes the jar in a list of YAML, a jar in the working directory, and its name without the version. */
-    private static final Pattern JAR = Pattern.compile("(?<![\\w-])(-jar[\"']?\\s*[,-]\\s*[\"']?)(([\\w.+-]+?)(?:-\\d[\\w.+-]*)?\\.[jw]ar)(?![\\w./])");
+    private static final Pattern JAR = Pattern.compile(
+            "(?<![\\w-])(-jar[\"']?\\s*[,-]\\s*[\"']?)(([\\w.+-]+?)(?:-\\d[\\w.+-]*)?\\.[jw]ar)(?![\\w./])");
 
     private static final int MAX_USER_CHARS = 32;
 

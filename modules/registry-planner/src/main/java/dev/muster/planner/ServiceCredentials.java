@@ -56,8 +56,9 @@ final class ServiceCredentials {
             plan.problem(name + " is the name of a node in " + folder.path()
                     + " (expected: another name for the service); rename its manifest");
         } else if (!needy.isEmpty() && folder.hasCertificate(name) && !folder.isOfService(name)) {
-            plan.problem(folder.path() + "/" + name + ".pem was not issued by \"hosts.sh deploy\", and its key may be that"
-                    + " of a person (expected: no such file); rename the manifest, or move that certificate and its key aside");
+            plan.problem(
+                    folder.path() + "/" + name + ".pem was not issued by \"hosts.sh deploy\", and its key may be that"
+                            + " of a person (expected: no such file); rename the manifest, or move that certificate and its key aside");
         }
     }
 

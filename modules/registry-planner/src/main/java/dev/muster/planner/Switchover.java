@@ -53,9 +53,10 @@ final class Switchover {
         for (ServiceState host : changed) {
             String former = host.former(target);
             if (!former.equals(target)) {
-                plan.say(former.equals(ServiceState.NONE)
-                        ? "trying to remove the unit from " + host.host() + ", which had no release"
-                        : "trying to return " + host.host() + " to release " + former);
+                plan.say(
+                        former.equals(ServiceState.NONE)
+                                ? "trying to remove the unit from " + host.host() + ", which had no release"
+                                : "trying to return " + host.host() + " to release " + former);
                 var unused = plan.askOne(Topic.RETURN, host.host(), StepKind.ASK_RETURN, former);
             }
         }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.planner;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
@@ -14,6 +12,8 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands deploy and rollback for the service orders. A version is the checksum of its artifact. */
 final class ReleasesTest {
@@ -98,7 +98,8 @@ final class ReleasesTest {
         deployed(1);
 
         assertThat(site.succeeds(deploy(2).replace(BOTH, "delta")).text()).contains("also deployed to epsilon");
-        assertThat(site.refuses(ROLLBACK.replace("orders", "odrers"))).contains("odrers is no service of delta epsilon");
+        assertThat(site.refuses(ROLLBACK.replace("orders", "odrers")))
+                .contains("odrers is no service of delta epsilon");
     }
 
     @ParameterizedTest
@@ -155,7 +156,8 @@ final class ReleasesTest {
             }
         };
 
-        assertThat(site.ends(PlanBuilder.INCOMPLETE, deploy(2)).text()).contains("unknown outcome on epsilon: delta has " + id(1) + "; epsilon does not answer");
+        assertThat(site.ends(PlanBuilder.INCOMPLETE, deploy(2)).text())
+                .contains("unknown outcome on epsilon: delta has " + id(1) + "; epsilon does not answer");
         assertThat(orders("delta").running).isEqualTo(id(1));
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.fleet;
 
-import java.util.Map;
 import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
 import com.google.common.collect.Streams;
@@ -10,6 +9,7 @@ import dev.muster.core.collect.HeapBytes;
 import dev.muster.core.name.ServiceName;
 import dev.muster.v1.Condition;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The numbers of each service and host, for metrics. Refers to no instance, so it can outlast its {@link VisibleFleet}. Immutable.
@@ -17,7 +17,12 @@ import java.util.List;
  * @param isComplete whether it knows all losses of the last day
  * @param incidents see {@link IncidentCounts}; these are totals, whatever the caller may read
  */
-public record Census(long revision, boolean isComplete, List<Row<ServiceName>> services, List<Row<String>> hosts, Map<String, Integer> incidents) {
+public record Census(
+        long revision,
+        boolean isComplete,
+        List<Row<ServiceName>> services,
+        List<Row<String>> hosts,
+        Map<String, Integer> incidents) {
     /** A row and its place in a list. Most rows share their counts. */
     private static final int ROW_BYTES = 32;
 

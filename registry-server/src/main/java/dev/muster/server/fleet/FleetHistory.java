@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.fleet;
 
-import java.util.Map;
 import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
 import dev.muster.core.Limits;
@@ -15,6 +14,7 @@ import dev.muster.v1.Event;
 import dev.muster.v1.EventType;
 import dev.muster.v1.Instance;
 import java.time.Duration;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /** What the events of the last day say about instances, and how much of that day they cover. Not thread-safe. */

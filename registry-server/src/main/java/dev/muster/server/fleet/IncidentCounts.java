@@ -5,11 +5,11 @@ import dev.muster.reserved.IncidentType;
 import dev.muster.v1.Event;
 import dev.muster.v1.EventType;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.List;
 
 /** Counts the incidents that keepers have reported within an hour, by the minute. Not thread-safe. */
 public final class IncidentCounts {

@@ -1,15 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.health;
 
-import dev.muster.reserved.NodeWarnings;
-import dev.muster.server.leadership.Evidence;
-import dev.muster.v1.UnreachablePort;
-import java.util.stream.Collectors;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.FetchDigestsResponse;
 import dev.muster.internal.v1.SetQuota;
 import dev.muster.internal.v1.Stamp;
+import dev.muster.reserved.NodeWarnings;
 import dev.muster.server.config.ServerConfig;
+import dev.muster.server.leadership.Evidence;
 import dev.muster.server.leadership.Fitness;
 import dev.muster.server.leadership.StepDownReason;
 import dev.muster.server.memory.DefaultQuota;
@@ -31,6 +29,7 @@ import dev.muster.server.task.Fatal;
 import dev.muster.server.task.TaskFailureListener;
 import dev.muster.server.task.ThreadEventLoop;
 import dev.muster.v1.StatusResponse;
+import dev.muster.v1.UnreachablePort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +37,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -111,11 +111,10 @@ public final class HealthMonitor implements AutoCloseable {
 
     private void scheduleChecks(DiskSpace space, String address) {
         Reactions reactions = new Reactions();
-        DiskSpaceMonitor diskSpace = new DiskSpaceMonitor(
-                space, reactions, evidence -> {
- lowSpace = evidence;
- node.replica.observe(StepDownReason.LOW_DISK_SPACE, evidence);
-});
+        DiskSpaceMonitor diskSpace = new DiskSpaceMonitor(space, reactions, evidence -> {
+            lowSpace = evidence;
+            node.replica.observe(StepDownReason.LOW_DISK_SPACE, evidence);
+        });
         DiskProbe diskProbe = new DiskProbe(node.folder.probeFile(), diskLoop::nanos);
         SelfProbe selfProbe = new SelfProbe(
                 List.of(
@@ -179,8 +178,11 @@ public final class HealthMonitor implements AutoCloseable {
         node.memory.warning().ifPresent(urgent::add);
         urgent.addAll(leader.warnings());
         urgent.addAll(peers.urgentWarnings());
-        lowSpace.ifPresent(low -> urgent.add((isLeader() ? NodeWarnings.REFUSES_WRITES : NodeWarnings.UNFIT) + low.description()));
-        List<String> slow = slowness.stream().map(disk -> NodeWarnings.UNFIT + disk.description()).toList();
+        lowSpace.ifPresent(
+                low -> urgent.add((isLeader() ? NodeWarnings.REFUSES_WRITES : NodeWarnings.UNFIT) + low.description()));
+        List<String> slow = slowness.stream()
+                .map(disk -> NodeWarnings.UNFIT + disk.description())
+                .toList();
         List<String> all = Stream.of(node.warnings.get(), peers.warnings(), slow, urgent)
                 .flatMap(List::stream)
                 .toList();

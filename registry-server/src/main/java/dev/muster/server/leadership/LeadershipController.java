@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.leadership;
 
-import java.util.Set;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.muster.reserved.StepDownReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -95,7 +95,9 @@ public final class LeadershipController {
 
     private List<Member> others() {
         return raft.others().stream()
-                .map(member -> unreachable.contains(member.node()) ? member.suspectedOf(StepDownReason.UNREACHABLE_PORT) : member)
+                .map(member -> unreachable.contains(member.node())
+                        ? member.suspectedOf(StepDownReason.UNREACHABLE_PORT)
+                        : member)
                 .toList();
     }
 

@@ -84,7 +84,8 @@ final class LeadershipPolicy {
         return report;
     }
 
-    private Decision weigh(StepDownReason fault, Evidence evidence, Duration lasted, List<Member> others, long term, long now) {
+    private Decision weigh(
+            StepDownReason fault, Evidence evidence, Duration lasted, List<Member> others, long term, long now) {
         String description = evidence.description();
         List<Member> candidates =
                 evidence.successors().map(names -> named(names, others)).orElseGet(() -> afterSelf(others));

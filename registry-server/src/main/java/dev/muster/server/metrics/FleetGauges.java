@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.metrics;
 
-import dev.muster.server.fleet.IncidentCounts;
 import dev.muster.server.fleet.Census;
+import dev.muster.server.fleet.IncidentCounts;
 import dev.muster.server.fleet.InstanceState;
 import dev.muster.v1.Condition;
 import io.prometheus.metrics.model.registry.MultiCollector;
@@ -89,11 +89,14 @@ final class FleetGauges implements MultiCollector {
         GaugeSnapshot.Builder complete = gauge(
                         "muster_fleet_losses_complete", "Whether this node knows all losses of the last day.")
                 .dataPoint(point(census, Labels.EMPTY, known -> known.isComplete() ? 1 : 0));
-        GaugeSnapshot.Builder incidents = gauge("muster_unit_incidents", "Incidents that keepers have reported within the last hour.");
+        GaugeSnapshot.Builder incidents =
+                gauge("muster_unit_incidents", "Incidents that keepers have reported within the last hour.");
         for (String kind : IncidentCounts.KINDS) {
-            incidents.dataPoint(point(census, Labels.of("kind", kind), known -> known.incidents().getOrDefault(kind, 0)));
+            incidents.dataPoint(point(
+                    census, Labels.of("kind", kind), known -> known.incidents().getOrDefault(kind, 0)));
         }
-        return MetricSnapshots.of(services.build(), hosts.build(), instances.build(), complete.build(), incidents.build());
+        return MetricSnapshots.of(
+                services.build(), hosts.build(), instances.build(), complete.build(), incidents.build());
     }
 
     private static long count(List<? extends Census.Row<?>> rows, Condition condition) {

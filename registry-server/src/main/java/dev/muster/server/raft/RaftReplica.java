@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft;
 
-import java.util.Set;
 import dev.muster.core.Limits;
 import dev.muster.core.Quota;
 import dev.muster.core.RegistryState;
@@ -42,6 +41,7 @@ import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;

@@ -21,7 +21,8 @@ final class SlowDiskCheckTest {
         check.check(true, members);
 
         assertThat(successors(members)).contains(List.of("n3", "n2"));
-        assertThat(reports).containsExactly("HOST_GREY: the disk needs 300 ms for a small write, and that of n3 needs 4 ms");
+        assertThat(reports)
+                .containsExactly("HOST_GREY: the disk needs 300 ms for a small write, and that of n3 needs 4 ms");
     }
 
     @Test

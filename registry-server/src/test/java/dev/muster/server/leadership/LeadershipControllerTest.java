@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.leadership;
 
-import java.util.Set;
 import static dev.muster.server.leadership.StepDownReason.CONGESTION;
 import static dev.muster.server.leadership.StepDownReason.DAMAGED_LOG;
 import static dev.muster.server.leadership.StepDownReason.FAILED_SELF_CHECK;
@@ -18,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.cluster;
 
-import dev.muster.reserved.NodeWarnings;
 import dev.muster.cli.doctor.Finding;
 import dev.muster.cli.output.NodeProblem;
 import dev.muster.client.NodeAnswer;
 import dev.muster.client.NodeStatus;
+import dev.muster.reserved.NodeWarnings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -83,7 +83,9 @@ public final class ClusterHealth {
     /** Returns one sentence for each condition that does not affect the cluster yet. */
     public static List<String> warnings(ClusterNodes cluster) {
         return statuses(cluster).stream()
-                .flatMap(status -> status.warnings().stream().filter(warning -> !warning.startsWith(NodeWarnings.REFUSES_WRITES)).map(warning -> status.node() + ": " + warning))
+                .flatMap(status -> status.warnings().stream()
+                        .filter(warning -> !warning.startsWith(NodeWarnings.REFUSES_WRITES))
+                        .map(warning -> status.node() + ": " + warning))
                 .toList();
     }
 

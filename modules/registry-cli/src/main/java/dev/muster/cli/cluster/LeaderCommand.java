@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.cluster;
 
-import dev.muster.reserved.NodeWarnings;
-import dev.muster.client.ClusterAdmin;
-import dev.muster.client.MusterException;
-import dev.muster.cli.output.TerminalText;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.output.JsonFields;
+import dev.muster.cli.output.TerminalText;
+import dev.muster.client.ClusterAdmin;
+import dev.muster.client.MusterException;
+import dev.muster.reserved.NodeWarnings;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -38,8 +38,9 @@ public final class LeaderCommand {
                             List.of(leader),
                             () -> new JsonFields().text("leader", leader).toObject());
             faultsOf(leader, client.cluster())
-                    .forEach(fault -> context.output().printMessage(TerminalText.line(
-                            "warning: " + leader + ": " + fault + "; until that is repaired, the node will hand over again")));
+                    .forEach(fault -> context.output()
+                            .printMessage(TerminalText.line("warning: " + leader + ": " + fault
+                                    + "; until that is repaired, the node will hand over again")));
         });
     }
 
@@ -49,7 +50,8 @@ public final class LeaderCommand {
             return cluster.members().stream()
                     .filter(member -> member.node().equals(node))
                     .flatMap(member -> cluster.status(member.address()).warnings().stream())
-                    .filter(warning -> warning.startsWith(NodeWarnings.UNFIT) || warning.startsWith(NodeWarnings.REFUSES_WRITES))
+                    .filter(warning ->
+                            warning.startsWith(NodeWarnings.UNFIT) || warning.startsWith(NodeWarnings.REFUSES_WRITES))
                     .toList();
         } catch (MusterException e) {
             return List.of();

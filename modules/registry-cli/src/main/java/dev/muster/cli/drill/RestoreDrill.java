@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.drill;
 
-import dev.muster.cli.context.CommandSettings;
-import dev.muster.config.node.Endpoints;
-import java.util.List;
 import dev.muster.backup.Restore;
 import dev.muster.cli.backup.BackupCommand;
 import dev.muster.cli.cluster.ClusterNodes;
 import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.CommandSettings;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.load.AckedLoad;
@@ -16,6 +14,7 @@ import dev.muster.client.Consistency;
 import dev.muster.client.MusterClient;
 import dev.muster.client.NodeStatus;
 import dev.muster.config.FileProblem;
+import dev.muster.config.node.Endpoints;
 import dev.muster.files.DurableFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,6 +23,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -84,7 +84,8 @@ final class RestoreDrill {
                         "--listen=" + endpoint,
                         "--peers=" + NODE + "=" + endpoint,
                         "--preset=local",
-                        // A configuration in the environment may name a standby site, or the certificate of another node.
+                        // A configuration in the environment may name a standby site, or the certificate of another
+                        // node.
                         "--standby=",
                         "--tls.mode=off")
                 .redirectErrorStream(true)
@@ -92,8 +93,10 @@ final class RestoreDrill {
                 .start());
         try {
             Path file = folder.resolve("data").resolve("operator-token");
-            Optional<String> token = drill.tryAwait("the restored node has started", () -> file.toFile().length() > 0)
-                    ? Optional.of(FileProblem.unchecked(() -> Files.readString(file)).strip())
+            Optional<String> token = drill.tryAwait(
+                            "the restored node has started", () -> file.toFile().length() > 0)
+                    ? Optional.of(
+                            FileProblem.unchecked(() -> Files.readString(file)).strip())
                     : Optional.empty();
             return context.callWithoutDiscovery(settingsFor(endpoint, token), restoredClient -> {
                 boolean recovered = token.isPresent()

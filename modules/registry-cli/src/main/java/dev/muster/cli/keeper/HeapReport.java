@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.keeper;
 
-import dev.muster.heap.LeakPath;
 import com.google.gson.JsonObject;
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.ExitCode;
-import dev.muster.heap.DumpException;
-import dev.muster.heap.Holder;
-import dev.muster.heap.HolderSearch;
 import dev.muster.cli.output.Bytes;
 import dev.muster.cli.output.Columns;
 import dev.muster.cli.output.JsonFields;
 import dev.muster.cli.output.Output;
 import dev.muster.cli.output.TerminalText;
 import dev.muster.config.FileProblem;
+import dev.muster.heap.DumpException;
+import dev.muster.heap.Holder;
+import dev.muster.heap.HolderSearch;
+import dev.muster.heap.LeakPath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -89,7 +89,8 @@ final class HeapReport {
                 + "; each line holds the indented ones below it; holders of less than " + MIN_PERCENT
                 + "% are left out; the file is from " + written);
         LeakPath.of(heap)
-                .ifPresent(leak -> output.printMessage(TerminalText.line("if this heap leaks, look first at " + leak.field())));
+                .ifPresent(leak ->
+                        output.printMessage(TerminalText.line("if this heap leaks, look first at " + leak.field())));
     }
 
     private static Holder analyse(Path dump) {

@@ -114,7 +114,8 @@ public final class UnitView {
                         text(unit, "capHasNoEffect").equals("true")
                                 ? "memory.cap has no effect, because the keeper sees no JVM; memory.limit works for any program"
                                 : "",
-                        unit.has("memoryLimitBytes") && text(unit, "memoryBytes").equals("0")
+                        unit.has("memoryLimitBytes")
+                                        && text(unit, "memoryBytes").equals("0")
                                 ? "memory.limit has no effect, because the keeper cannot read /proc/PID/smaps_rollup of its processes"
                                 : "",
                         text(unit, "unwatched"))

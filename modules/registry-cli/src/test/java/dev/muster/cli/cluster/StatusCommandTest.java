@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.cluster;
 
-import dev.muster.reserved.NodeWarnings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.cli.FakeCluster;
@@ -16,6 +15,7 @@ import dev.muster.client.NodeAnswer;
 import dev.muster.client.NodeRole;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.UnreachablePort;
+import dev.muster.reserved.NodeWarnings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -403,13 +403,18 @@ final class StatusCommandTest {
     @Test
     void leaderThatRefusesWritesIsAProblemAndAnUnfitFollowerAWarning() {
         threeNodes();
-        shell.muster.cluster.status.set(1, FakeCluster.telling("b", 7450, "", List.of(), List.of(NodeWarnings.UNFIT + "full")));
+        shell.muster.cluster.status.set(
+                1, FakeCluster.telling("b", 7450, "", List.of(), List.of(NodeWarnings.UNFIT + "full")));
         assertThat(shell.run("status").exitCode()).isZero();
 
-        shell.muster.cluster.status.set(0, FakeCluster.telling("a", 7440, "", List.of(), List.of(NodeWarnings.REFUSES_WRITES + "full")));
+        shell.muster.cluster.status.set(
+                0, FakeCluster.telling("a", 7440, "", List.of(), List.of(NodeWarnings.REFUSES_WRITES + "full")));
         Run run = shell.run("status");
 
-        assertThat(run.messages()).contains("not healthy: a: it leads, and refuses all writes: full", "warning: b: it is not fit to lead: full");
+        assertThat(run.messages())
+                .contains(
+                        "not healthy: a: it leads, and refuses all writes: full",
+                        "warning: b: it is not fit to lead: full");
         assertThat(run.exitCode()).isEqualTo(5);
     }
 

@@ -23,8 +23,8 @@ final class AnalysisMain {
         volunteerForOomKiller();
         FileInputStream dump = new FileInputStream(FileDescriptor.in);
         try {
-            Finding finding = Finding.of(
-                    HolderSearch.analyse(() -> rewound(dump), Runtime.getRuntime().maxMemory()));
+            Finding finding = Finding.of(HolderSearch.analyse(
+                    () -> rewound(dump), Runtime.getRuntime().maxMemory()));
             exit(0, finding.toJson());
         } catch (IOException e) {
             exit(1, String.valueOf(e.getMessage()));

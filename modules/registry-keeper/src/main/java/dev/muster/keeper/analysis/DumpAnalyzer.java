@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.analysis;
 
-import dev.muster.keeper.incident.DumpAnalysis;
 import dev.muster.host.DaemonThreads;
 import dev.muster.keeper.diagnostics.Diagnostics;
+import dev.muster.keeper.incident.DumpAnalysis;
 import dev.muster.keeper.incident.IncidentArchive;
 import dev.muster.keeper.memory.MemoryPolicy;
 import dev.muster.keeper.process.Account;
@@ -81,7 +81,8 @@ public final class DumpAnalyzer implements DumpAnalysis, AutoCloseable {
         } catch (IOException e) {
             String reason = String.valueOf(e.getMessage()).replaceAll("[\\s\\p{C}]+", " ");
             return new Report(
-                    "the heap dump was not analysed: " + reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARS)),
+                    "the heap dump was not analysed: "
+                            + reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARS)),
                     Map.of());
         }
     }

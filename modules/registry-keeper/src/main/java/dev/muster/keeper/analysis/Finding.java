@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.analysis;
 
-import dev.muster.keeper.incident.DumpAnalysis;
 import com.google.gson.Gson;
 import dev.muster.heap.Holder;
 import dev.muster.heap.LeakPath;
+import dev.muster.keeper.incident.DumpAnalysis;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -23,7 +23,9 @@ public final class ClassCounts {
     public ClassCounts(String histogram) {
         histogram.lines().forEach(line -> {
             Matcher row = ClassHistogram.ROW.matcher(line);
-            if (row.lookingAt() && !ClassHistogram.isFiller(line) && row.group(4).length() <= MAX_NAME_CHARS) {
+            if (row.lookingAt()
+                    && !ClassHistogram.isFiller(line)
+                    && row.group(4).length() <= MAX_NAME_CHARS) {
                 String name = ClassHistogram.name(row);
                 objects.merge(name, Long.parseLong(row.group(1)), Long::sum);
                 if (line.contains(" (java.") || line.contains(" (jdk.")) {

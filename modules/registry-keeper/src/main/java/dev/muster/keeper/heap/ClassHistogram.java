@@ -18,8 +18,8 @@ public record ClassHistogram(long liveBytes, long softReferences, String largest
     public static final String COMMAND = "GC.class_histogram";
 
     /** The number of objects, their bytes, the dimensions of an array, and the class. */
-    static final Pattern ROW =
-            Pattern.compile(" *+\\d++: ++(\\d{1,14}) ++(\\d{1,14}) ++(\\[{0,255}+)([\\w.$/]++)");
+    static final Pattern ROW = Pattern.compile(" *+\\d++: ++(\\d{1,14}) ++(\\d{1,14}) ++(\\[{0,255}+)([\\w.$/]++)");
+
     private static final Pattern SOFT = Pattern.compile("Soft(?![a-z])");
     private static final Map<String, String> PRIMITIVES = Map.of(
             "B", "byte", "C", "char", "D", "double", "F", "float", "I", "int", "J", "long", "S", "short", "Z",

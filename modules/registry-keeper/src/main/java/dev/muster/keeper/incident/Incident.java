@@ -45,7 +45,8 @@ public record Incident(
 
     /** The same incident with these fields. */
     public Incident withFields(Map<String, String> facts) {
-        return new Incident(number, id, atMillis, type, unit, namespace, service, instance, text, facts.isEmpty() ? null : facts);
+        return new Incident(
+                number, id, atMillis, type, unit, namespace, service, instance, text, facts.isEmpty() ? null : facts);
     }
 
     Incident withNumber(long next) {

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.incident;
 
-import dev.muster.reserved.IncidentFields;
-import java.util.Map;
-import java.util.Objects;
 import static com.google.common.collect.Comparators.min;
 
 import dev.muster.client.Change;
@@ -14,10 +11,13 @@ import dev.muster.client.InstanceKey;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.host.DaemonThreads;
+import dev.muster.reserved.IncidentFields;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -147,7 +147,8 @@ public final class IncidentUploader implements AutoCloseable {
     }
 
     private String text(Incident incident) {
-        String marker = IncidentFields.format(Objects.requireNonNullElse(incident.fields(), Map.of())) + marker(incident);
+        String marker =
+                IncidentFields.format(Objects.requireNonNullElse(incident.fields(), Map.of())) + marker(incident);
         String text = printable(incident.unit() + ": " + incident.text());
         int maxChars = Math.max(0, MAX_TEXT_CHARS - marker.length());
         return (text.length() > maxChars ? text.substring(0, maxChars) : text) + marker;

@@ -231,7 +231,12 @@ public record Manifest(
      * @param early whether a nearly full heap starts a replacement; empty if the file does not say
      * @param limitBytes the resident memory above which the unit is replaced, if there is such a limit
      */
-    public record Memory(int growthPercent, Optional<Long> capBytes, int restarts, Optional<Boolean> early, Optional<Long> limitBytes) {}
+    public record Memory(
+            int growthPercent,
+            Optional<Long> capBytes,
+            int restarts,
+            Optional<Boolean> early,
+            Optional<Long> limitBytes) {}
 
     /**
      * A file with the instances of a service, which the keeper updates for a proxy.

@@ -375,7 +375,7 @@ final class ManifestReader {
                             section.find("cap", Values.size(64L << 10, 1L << 40)),
                             section.get("restarts", defaultValue.restarts(), Values.number(0, 100)),
                             section.find("early", Values::bool),
- section.find("limit", Values.size(1L << 20, 1L << 44)));
+                            section.find("limit", Values.size(1L << 20, 1L << 44)));
                     section.reportUnknownKeys();
                     return memory;
                 })

@@ -162,7 +162,8 @@ final class ErrorLedger {
             wasInDoubt = leak.mayLevelOff();
             errors.putIfAbsent(
                     MemoryErrorKind.HEAP,
-                    MemoryError.leak(leak.mayLevelOff(), clock.instant()).withEvidence(evidence(leak.evidence(), course)));
+                    MemoryError.leak(leak.mayLevelOff(), clock.instant())
+                            .withEvidence(evidence(leak.evidence(), course)));
         }
     }
 

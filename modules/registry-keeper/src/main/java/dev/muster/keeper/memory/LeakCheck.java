@@ -98,7 +98,8 @@ final class LeakCheck {
         detector.measured(histogram, heap.latest().orElse(before), end - start);
         if (histogram.isPresent()) {
             String firstLines = output.lines().limit(KEPT_LINES).collect(Collectors.joining("\n", "", "\n"));
-            String grownClass = last.flatMap(earlier -> new ClassCounts(firstLines).grownMostSince(new ClassCounts(earlier.firstLines())))
+            String grownClass = last.flatMap(earlier ->
+                            new ClassCounts(firstLines).grownMostSince(new ClassCounts(earlier.firstLines())))
                     .orElse("");
             last = Optional.of(new Histogram(end, firstLines, histogram.get().largest(), grownClass));
         }

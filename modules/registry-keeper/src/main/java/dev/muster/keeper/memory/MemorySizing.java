@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 /** Calculates the memory size for the next instance after a memory error. Stateless. */
 public final class MemorySizing {
     /** The refusal for a budget of 0. */
-    public static final Refused SWITCHED_OFF = new Refused(Reason.MAX_RESTARTS, "replacements are switched off by memory.restarts");
+    public static final Refused SWITCHED_OFF =
+            new Refused(Reason.MAX_RESTARTS, "replacements are switched off by memory.restarts");
 
     /** Matches {@code -XX:MaxHeapSize=1048576} and the table format {@code MaxHeapSize = 1048576}. */
     private static final Pattern FLAG = Pattern.compile("\\b([A-Za-z]+) *= *([0-9]+)");

@@ -167,12 +167,16 @@ public final class MemoryWatch implements AutoCloseable {
         return taken.errors().isEmpty()
                 ? taken
                 : new Observation(
-                        taken.jvm(), taken.errors().stream().map(this::withTrend).toList(), taken.mark(), sizesRefused);
+                        taken.jvm(),
+                        taken.errors().stream().map(this::withTrend).toList(),
+                        taken.mark(),
+                        sizesRefused);
     }
 
     private MemoryError withTrend(MemoryError error) {
         return jvm.filter(found -> error.kind() == MemoryErrorKind.HEAP)
-                .map(found -> new MemoryError.Trend(found.heap().points(), found.leaks().grownClass()))
+                .map(found -> new MemoryError.Trend(
+                        found.heap().points(), found.leaks().grownClass()))
                 .map(error::withTrend)
                 .orElse(error);
     }

@@ -2,7 +2,6 @@
 package dev.muster.keeper.process;
 
 import dev.muster.keeper.rights.UserIds;
-import java.util.Optional;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -10,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** A user of this host, from any source of the name service. Immutable. */

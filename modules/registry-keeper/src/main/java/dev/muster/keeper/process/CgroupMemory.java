@@ -21,7 +21,12 @@ final class CgroupMemory {
 
     /** The forms of both versions. The kernel reclaims the page cache before it kills a process. */
     private enum Version {
-        V1("\\d+:(?:.*,)?memory(?:,.*)?:(/.*)", "cgroup .*\\bmemory\\b.*", "limit_in_bytes", "usage_in_bytes", "total_"),
+        V1(
+                "\\d+:(?:.*,)?memory(?:,.*)?:(/.*)",
+                "cgroup .*\\bmemory\\b.*",
+                "limit_in_bytes",
+                "usage_in_bytes",
+                "total_"),
         V2("0::(/.*)", "cgroup2 .*", "max", "current", "");
 
         private final Pattern membership;
@@ -86,12 +91,17 @@ final class CgroupMemory {
 
     /** Empty for "max", and for the 19 digits with which version 1 says the same. */
     private static Optional<Long> number(Path file) {
-        return lines(file).stream().filter(line -> line.matches("\\d{1,18}")).map(Long::valueOf).findFirst();
+        return lines(file).stream()
+                .filter(line -> line.matches("\\d{1,18}"))
+                .map(Long::valueOf)
+                .findFirst();
     }
 
     private static List<String> lines(Path file) {
         try {
-            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8).lines().toList();
+            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
+                    .lines()
+                    .toList();
         } catch (IOException absent) {
             return List.of();
         }

@@ -39,7 +39,8 @@ final class PendingDumps {
 
     private CompletableFuture<Optional<Action.RecordIncident>> analyse(Action.Diagnose order) {
         String incident = order.process().manifest().unit() + "." + order.name();
-        return analyzer.analyse(order.name(), order.process().manifest().launch().user())
+        return analyzer.analyse(
+                        order.name(), order.process().manifest().launch().user())
                 .thenApply(result -> result.map(report -> new Action.RecordIncident(
                         IncidentType.MEMORY_DIAGNOSED,
                         order.name(),

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit;
 
-import java.time.Duration;
-import java.time.Instant;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.muster.config.Values;
@@ -13,6 +11,8 @@ import dev.muster.keeper.process.ProcessId;
 import dev.muster.keeper.unit.lifecycle.Phase;
 import dev.muster.keeper.unit.lifecycle.UnitProcess;
 import dev.muster.keeper.unit.state.UnitStateMachine;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;

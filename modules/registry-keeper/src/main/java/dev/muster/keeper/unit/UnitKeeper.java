@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit;
 
-import java.util.TreeMap;
 import com.google.gson.JsonObject;
 import dev.muster.client.InstanceStatus;
 import dev.muster.keeper.incident.Incident;
@@ -35,6 +34,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -283,7 +283,8 @@ final class UnitKeeper implements Unit {
         routes.tick();
         act();
         dumps.analyseDue(machine.processes())
-                .forEach(analysis -> whenDone(analysis, report -> report.map(this::incident).ifPresent(this::record)));
+                .forEach(analysis ->
+                        whenDone(analysis, report -> report.map(this::incident).ifPresent(this::record)));
     }
 
     private void observe() {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.analysis;
 
-import dev.muster.keeper.incident.DumpAnalysis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -10,6 +9,7 @@ import com.google.gson.Gson;
 import dev.muster.heap.HolderSearch;
 import dev.muster.keeper.diagnostics.Diagnostics;
 import dev.muster.keeper.incident.ArchiveBounds;
+import dev.muster.keeper.incident.DumpAnalysis;
 import dev.muster.keeper.incident.IncidentArchive;
 import dev.muster.keeper.process.Account;
 import dev.muster.reserved.IncidentFields;
@@ -49,7 +49,8 @@ final class DumpAnalyzerTest {
         DumpAnalysis.Report report = analyse(SampleDump.gzip(SampleDump.of("A,\nLL", 1_000)), ROOM, TIMEOUT);
 
         assertThat(report.text()).startsWith("shop.Node.A??LL holds 100% of the heap");
-        assertThat(report.fields()).containsEntry("path", "100,1,static Node.A??LL,Node[],1;100,1,,Node;100,1,next,Node");
+        assertThat(report.fields())
+                .containsEntry("path", "100,1,static Node.A??LL,Node[],1;100,1,,Node;100,1,next,Node");
     }
 
     @Tag("integration")
@@ -82,7 +83,8 @@ final class DumpAnalyzerTest {
             assertThat(Path.of("/proc/" + analysis.pid() + "/status"))
                     .content()
                     .contains("Uid:" + ("\t" + uid).repeat(4), "NoNewPrivs:\t1");
-            assertThat(Files.readString(Path.of("/proc/" + analysis.pid() + "/stat")).split(" ", -1)[18])
+            assertThat(Files.readString(Path.of("/proc/" + analysis.pid() + "/stat"))
+                            .split(" ", -1)[18])
                     .isEqualTo("19");
         }
         await("closing has killed the analysis").until(() -> !analysis.isAlive());
@@ -93,8 +95,8 @@ final class DumpAnalyzerTest {
         String name = "\"" + "\\u202e€".repeat(2_000) + "\"";
         String step = "{percent: 900, objects: -1, reference: " + name + ", className: " + name + "}";
 
-        DumpAnalysis.Report report = Finding.parse(
-                        "{heapBytes: 0, bytes: 9, holder: " + name + ", path: [" + (step + ",").repeat(50) + step + "]}")
+        DumpAnalysis.Report report = Finding.parse("{heapBytes: 0, bytes: 9, holder: " + name + ", path: ["
+                        + (step + ",").repeat(50) + step + "]}")
                 .orElseThrow()
                 .toReport();
 
@@ -119,7 +121,8 @@ final class DumpAnalyzerTest {
     }
 
     private String store(byte[] dump) throws IOException {
-        IncidentArchive.Draft draft = archive.create("orders", "m" + archive.list().size());
+        IncidentArchive.Draft draft =
+                archive.create("orders", "m" + archive.list().size());
         Files.write(draft.folder().resolve(Diagnostics.HEAP_FILE), dump);
         return draft.complete().id();
     }

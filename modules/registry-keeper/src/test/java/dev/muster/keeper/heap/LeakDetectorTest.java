@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.heap;
 
-import java.util.function.Predicate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
 import java.util.function.DoubleUnaryOperator;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -154,9 +154,12 @@ final class LeakDetectorTest {
         String histogram = "1: %d 9 [B (java.base@25)\n2: %d 9 shop.Line\n3: 90000 9 shop.Steady\n";
         ClassCounts before = new ClassCounts(histogram.formatted(1_000, 1_000));
 
-        assertThat(new ClassCounts(histogram.formatted(9_000, 3_000)).grownMostSince(before)).contains("shop.Line");
-        assertThat(new ClassCounts(histogram.formatted(9_000, 1_200)).grownMostSince(before)).contains("byte[]");
-        assertThat(new ClassCounts(histogram.formatted(1_050, 900)).grownMostSince(before)).isEmpty();
+        assertThat(new ClassCounts(histogram.formatted(9_000, 3_000)).grownMostSince(before))
+                .contains("shop.Line");
+        assertThat(new ClassCounts(histogram.formatted(9_000, 1_200)).grownMostSince(before))
+                .contains("byte[]");
+        assertThat(new ClassCounts(histogram.formatted(1_050, 900)).grownMostSince(before))
+                .isEmpty();
     }
 
     @ParameterizedTest
@@ -164,7 +167,8 @@ final class LeakDetectorTest {
     void cacheThatLevelsOffIsNeverCertainAndItsReportEnds(int seconds) {
         awaited = leak -> !leak.mayLevelOff();
 
-        assertThat(firstReport(second -> Math.min(0.85, 0.1 + 0.9 * second / seconds))).isEmpty();
+        assertThat(firstReport(second -> Math.min(0.85, 0.1 + 0.9 * second / seconds)))
+                .isEmpty();
         assertThat(detector.leak()).isEmpty();
     }
 

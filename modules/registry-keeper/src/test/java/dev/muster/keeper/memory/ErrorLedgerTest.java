@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.memory;
 
-import dev.muster.keeper.heap.LeakDetector;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
+import dev.muster.keeper.heap.LeakDetector;
 import dev.muster.keeper.process.Exit;
 import java.time.Instant;
 import java.time.InstantSource;

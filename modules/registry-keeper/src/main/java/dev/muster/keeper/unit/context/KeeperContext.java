@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit.context;
 
-import dev.muster.keeper.incident.DumpAnalysis;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.ServiceView;
 import dev.muster.keeper.disk.LogGuard;
 import dev.muster.keeper.edge.Readiness;
 import dev.muster.keeper.edge.Routes;
+import dev.muster.keeper.incident.DumpAnalysis;
 import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.incident.IncidentArchive;
 import dev.muster.keeper.incident.IncidentJournal;

@@ -69,7 +69,8 @@ final class LimitWatch {
         return Optional.of(MemoryError.of(MemoryErrorKind.LIMIT, true, now)
                 .withEvidence("its processes use " + (bytes >> MIB_BITS) + " MiB, and memory.limit is "
                         + (limit >> MIB_BITS) + " MiB")
-                .withTrend(new MemoryError.Trend(ChartPoints.of(samples, Sample::millis, each -> (double) each.bytes() / limit), "")));
+                .withTrend(new MemoryError.Trend(
+                        ChartPoints.of(samples, Sample::millis, each -> (double) each.bytes() / limit), "")));
     }
 
     /** The most that the process has used in its first minute. */
@@ -81,10 +82,12 @@ final class LimitWatch {
     Optional<MemoryGrowth.Refused> futility() {
         return hasGrown
                 ? Optional.empty()
-                : Optional.of(new MemoryGrowth.Refused(
-                        MemoryGrowth.Reason.NEEDED_AT_START,
-                        "the program has needed " + (startBytes >> MIB_BITS) + " MiB in its first minute, so a new process"
-                                + " would not help; raise memory.limit. It is replaced if it grows by another quarter"));
+                : Optional.of(
+                        new MemoryGrowth.Refused(
+                                MemoryGrowth.Reason.NEEDED_AT_START,
+                                "the program has needed " + (startBytes >> MIB_BITS)
+                                        + " MiB in its first minute, so a new process"
+                                        + " would not help; raise memory.limit. It is replaced if it grows by another quarter"));
     }
 
     private void remember(Sample sample) {

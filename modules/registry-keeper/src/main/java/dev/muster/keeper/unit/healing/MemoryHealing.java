@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit.healing;
 
-import dev.muster.keeper.memory.MemoryErrorKind;
-import org.jspecify.annotations.Nullable;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Overlap;
 import dev.muster.keeper.memory.ErrorCounts;
 import dev.muster.keeper.memory.MemoryError;
+import dev.muster.keeper.memory.MemoryErrorKind;
 import dev.muster.keeper.memory.MemoryGrowth;
 import dev.muster.keeper.memory.MemoryOption;
 import dev.muster.keeper.memory.MemoryPolicy;
@@ -26,6 +25,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a memory error leads to a replacement, and with which size. Each size has its own budget. Budget and cap limit only the
@@ -120,7 +120,8 @@ public final class MemoryHealing {
         if ((error.early() && !inForce.get().replacesEarly()) || (isOptional && obstacle.isPresent())) {
             return Optional.empty();
         }
-        boolean servesOn = error.kind() == MemoryErrorKind.STACK && process.phase() == Phase.READY && obstacle.isPresent();
+        boolean servesOn =
+                error.kind() == MemoryErrorKind.STACK && process.phase() == Phase.READY && obstacle.isPresent();
         int used = MemoryOption.forError(error.kind())
                 .map(budgets::get)
                 .map(Budget::used)
@@ -145,8 +146,9 @@ public final class MemoryHealing {
         grown.yieldTo(process);
         grown.grow(next.option(), next.toBytes(), process);
         grown.yieldTo(inForce.get());
-        String change = next.option().option(next.toBytes()) + " instead of " + next.option().option(next.fromBytes())
-                + ", " + (used + 1) + " of " + inForce.get().memory().restarts();
+        String change = next.option().option(next.toBytes()) + " instead of "
+                + next.option().option(next.fromBytes()) + ", " + (used + 1) + " of "
+                + inForce.get().memory().restarts();
         if (servesOn) {
             String text = obstacle.orElseThrow() + ", and passes its probes; its next start gets " + change;
             return refuse(process, error, new MemoryGrowth.Refused(MemoryGrowth.Reason.NO_OVERLAP, text), now);
@@ -159,7 +161,8 @@ public final class MemoryHealing {
                 > process.size(MemoryOption.STACK).orElse(Long.MAX_VALUE);
     }
 
-    private Optional<Replacement> decideAtLimit(UnitProcess process, MemoryError error, Optional<String> obstacle, Instant now) {
+    private Optional<Replacement> decideAtLimit(
+            UnitProcess process, MemoryError error, Optional<String> obstacle, Instant now) {
         LimitWatch watch = limit;
         if (watch == null || !watch.watches(process)) {
             return Optional.empty();
@@ -177,18 +180,21 @@ public final class MemoryHealing {
         Optional<MemoryGrowth.Refused> refusal = distance.refusal(now)
                 .or(() -> obstacle.isPresent()
                         ? Optional.empty()
-                        : sizing().lackOfRoom(neededBytes, host.availableMemory().getAsLong()));
+                        : sizing().lackOfRoom(
+                                        neededBytes, host.availableMemory().getAsLong()));
         if (refusal.isPresent()) {
             return refuse(process, error, refusal.get(), now);
         }
         distance.replacing(process, now);
         // Otherwise a lasting leak would get a new budget, and a larger heap, each hour.
         MemoryOption.forError(error.kind())
-                .ifPresent(option -> budgets.computeIfPresent(option, (same, budget) -> new Budget(budget.used(), now)));
+                .ifPresent(
+                        option -> budgets.computeIfPresent(option, (same, budget) -> new Budget(budget.used(), now)));
         return Optional.of(announce(process, error, Optional.empty(), "the size stays", obstacle, now));
     }
 
-    private Optional<Replacement> refuse(UnitProcess process, MemoryError error, MemoryGrowth.Refused refusal, Instant now) {
+    private Optional<Replacement> refuse(
+            UnitProcess process, MemoryError error, MemoryGrowth.Refused refusal, Instant now) {
         refusals.add(process, error, refusal, () -> newName(now), now);
         return Optional.empty();
     }
@@ -198,11 +204,11 @@ public final class MemoryHealing {
                 ? 0
                 : process.size(MemoryOption.HEAP).orElse(0L);
         return sizing().next(
-                error.kind(),
-                process.options(),
-                process.jvm().sizes(),
-                used,
-                host.availableMemory().getAsLong() + freed);
+                        error.kind(),
+                        process.options(),
+                        process.jvm().sizes(),
+                        used,
+                        host.availableMemory().getAsLong() + freed);
     }
 
     private MemorySizing sizing() {
@@ -222,7 +228,8 @@ public final class MemoryHealing {
             Instant now) {
         refusals.replaced(error.kind());
         MemoryIncident incident = MemoryIncident.of(newName(now), error, growth);
-        String beside = growth.isPresent() ? "a larger instance is started beside it" : "a new instance is started beside it";
+        String beside =
+                growth.isPresent() ? "a larger instance is started beside it" : "a new instance is started beside it";
         String method = process.phase() == Phase.DOWN
                 ? "it has ended, and its next start gets the new size"
                 : obstacle.map(why -> why + ", so it is stopped before it is started again")
@@ -230,7 +237,8 @@ public final class MemoryHealing {
         Map<String, String> fields = error.fields(process.exhaustedSize(error.kind()));
         growth.ifPresent(next -> fields.put("next", Long.toString(next.toBytes())));
         actions.accept(incident.begun(
-                error.describe() + " (pid " + process.pid() + "); " + change + "; " + method + error.evidenceClause(), fields));
+                error.describe() + " (pid " + process.pid() + "); " + change + "; " + method + error.evidenceClause(),
+                fields));
         return new Replacement(incident, process, obstacle.isEmpty());
     }
 

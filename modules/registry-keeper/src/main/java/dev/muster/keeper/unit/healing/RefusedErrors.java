@@ -111,7 +111,8 @@ public final class RefusedErrors {
                     IncidentType.MEMORY_ERROR_WITHOUT_RESTART,
                     report.name,
                     refusal.reason() + ": " + refusal.text() + "; " + error.describe() + " (pid " + process.pid() + ")"
-                            + error.evidenceClause(), fields));
+                            + error.evidenceClause(),
+                    fields));
         }
         // An exhaustion tells more than a lesser error that follows it.
         if (error.isExhaustion() || suspicionOf(process).isEmpty()) {

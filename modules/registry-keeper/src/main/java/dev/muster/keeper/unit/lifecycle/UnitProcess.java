@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit.lifecycle;
 
-import dev.muster.keeper.memory.MemoryErrorKind;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.RunningManifest;
 import dev.muster.keeper.memory.JvmFacts;
 import dev.muster.keeper.memory.LaunchCommand;
 import dev.muster.keeper.memory.LogPosition;
+import dev.muster.keeper.memory.MemoryErrorKind;
 import dev.muster.keeper.memory.MemoryOption;
 import dev.muster.keeper.memory.Observation;
 import dev.muster.keeper.memory.SizeOptions;

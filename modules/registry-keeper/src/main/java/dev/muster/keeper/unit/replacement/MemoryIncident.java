@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit.replacement;
 
-import dev.muster.keeper.memory.MemoryGrowth;
-import java.util.Optional;
 import dev.muster.keeper.memory.MemoryError;
 import dev.muster.keeper.memory.MemoryErrorKind;
+import dev.muster.keeper.memory.MemoryGrowth;
 import dev.muster.keeper.memory.MemoryOption;
 import dev.muster.keeper.unit.lifecycle.Action;
 import dev.muster.keeper.unit.lifecycle.UnitProcess;
 import dev.muster.reserved.IncidentType;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -75,7 +75,8 @@ public record MemoryIncident(String name, MemoryOption option, Map<String, Strin
                 "OK: pid " + next.pid() + " serves"
                         + (MemoryErrorKind.LIMIT.name().equals(facts.get("kind"))
                                 ? ""
-                                : " with " + next.size(option).map(option::option).orElse("its configured size"))
+                                : " with "
+                                        + next.size(option).map(option::option).orElse("its configured size"))
                         + ", pid " + old.pid() + " is gone; bundle " + name
                         + lateError()
                         + old.failure()
@@ -94,7 +95,8 @@ public record MemoryIncident(String name, MemoryOption option, Map<String, Strin
     }
 
     Action failed(String reason) {
-        return new Action.RecordIncident(IncidentType.MEMORY_ERROR_WITH_RESTART_AFTER, name, "FAILED: " + reason, Map.of(OUTCOME, "failed"));
+        return new Action.RecordIncident(
+                IncidentType.MEMORY_ERROR_WITH_RESTART_AFTER, name, "FAILED: " + reason, Map.of(OUTCOME, "failed"));
     }
 
     Action interrupted() {

@@ -394,8 +394,12 @@ public final class UnitStateMachine {
 
     /** The resident memory of a process that has a limit. */
     public void measured(UnitProcess process, long bytes, Instant now) {
-        if (process == processes.current() && state() == UnitState.RUNNING && process.isServing() && !now.isBefore(pausedUntil)) {
-            memory.measured(process, bytes, now).ifPresent(excess -> process.error().add(excess, now));
+        if (process == processes.current()
+                && state() == UnitState.RUNNING
+                && process.isServing()
+                && !now.isBefore(pausedUntil)) {
+            memory.measured(process, bytes, now)
+                    .ifPresent(excess -> process.error().add(excess, now));
         }
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit.state;
 
-import dev.muster.keeper.memory.MemoryError;
 import static dev.muster.keeper.memory.MemoryErrorKind.HEAP;
 import static dev.muster.keeper.memory.MemoryErrorKind.STACK;
 import static dev.muster.keeper.unit.state.SimulatedHost.OVERLAP;
@@ -9,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.memory.JvmFacts;
+import dev.muster.keeper.memory.MemoryError;
 import dev.muster.keeper.memory.MemoryErrorKind;
 import dev.muster.keeper.memory.MemoryOption;
 import dev.muster.keeper.memory.Observation;

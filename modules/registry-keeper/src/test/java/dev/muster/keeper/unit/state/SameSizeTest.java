@@ -64,7 +64,11 @@ final class SameSizeTest {
             host.run(20);
 
             host.assertSettled();
-            assertThat(host.memoryIncidents()).hasSize(2).last().asString().contains("serves with -Xmx64m, pid 1 is gone");
+            assertThat(host.memoryIncidents())
+                    .hasSize(2)
+                    .last()
+                    .asString()
+                    .contains("serves with -Xmx64m, pid 1 is gone");
         } while (host.effectsUntilKill < 0);
         assertThat(step).isGreaterThan(10);
     }
@@ -92,7 +96,9 @@ final class SameSizeTest {
         }
 
         // After 0, 1, 3 and 7 minutes.
-        assertThat(host.memoryIncidents()).filteredOn(text -> text.startsWith("BEFORE")).hasSize(4);
+        assertThat(host.memoryIncidents())
+                .filteredOn(text -> text.startsWith("BEFORE"))
+                .hasSize(4);
     }
 
     @Test
@@ -142,7 +148,11 @@ final class SameSizeTest {
 
         host.assertSettled();
         assertThat(host.programs).containsOnlyKeys(5L);
-        assertThat(host.memoryIncidents()).hasSize(8).first().asString().contains("LIMIT exceeded (pid 1)", "limit is 100 MiB");
+        assertThat(host.memoryIncidents())
+                .hasSize(8)
+                .first()
+                .asString()
+                .contains("LIMIT exceeded (pid 1)", "limit is 100 MiB");
     }
 
     @ParameterizedTest
