@@ -82,7 +82,7 @@ step_lock() {
       code=8 fail "another command is deploying $service: $(grep -v '^ended' "$work/lock"). Run this command again after its end"
     elif [[ $ended == 2 ]]; then
       code=2 fail "$host reaches no serving node for the lock $1, so nothing was changed. Repair the registry;" \
-        "in an emergency, run \"muster keeper rollback $service --force\" on each host"
+        "in an emergency, run \"muster keeper rollback $service --force\" on each host, which can fail calls"
     elif [[ -n $ended ]] || ((SECONDS >= end)); then
       refuse "$host cannot take the lock $1${ended:+ (exit code $ended)}: $(grep -v '^ended' "$work/lock" || true)"
     fi
