@@ -42,11 +42,11 @@ final class LostReplyTest {
         write(client, "before", 1).forEach(CompletableFuture::join);
         for (int round = 0; round < 3; round++) {
             long before = StateHashes.awaitQuiet(cluster).position().revision();
-            loseReplies(network);
+            long dropped = loseReplies(network);
             List<CompletableFuture<WriteResult>> writes = write(client, "round" + round, WRITES);
             awaitRevision(cluster, before + WRITES);
 
-            heal(network);
+            healAfterALoss(network, dropped);
 
             assertAppliedOnce(cluster, "round" + round, writes, before);
             StateHashes.awaitEqual(cluster);
@@ -66,7 +66,7 @@ final class LostReplyTest {
         follower.kill();
         LogFiles followerLog = LogFiles.of(follower);
         long before = cluster.awaitLeader().status().position().revision();
-        loseReplies(network);
+        long dropped = loseReplies(network);
         List<CompletableFuture<WriteResult>> writes = write(client, "snapshot", WRITES);
         awaitRevision(cluster, before + WRITES);
         SteadyWrites otherWrites = cluster.startSteadyWrites(500).awaitMore(1_000);
@@ -77,7 +77,7 @@ final class LostReplyTest {
         StateHashes.awaitEqual(cluster);
         cluster.clientOf(cluster.awaitLeader()).cluster().transferLeadership(follower.name());
         cluster.awaitLeader(node -> node == follower);
-        heal(network);
+        healAfterALoss(network, dropped);
 
         assertAppliedOnce(cluster, "snapshot", writes, before);
     }
@@ -144,14 +144,16 @@ final class LostReplyTest {
                 builder -> builder.endpoints(network.endpoints()).requestTimeout(TIMEOUT));
     }
 
-    private static void loseReplies(Network network) {
+    /** Returns the number of bytes that earlier faults have dropped. */
+    private static long loseReplies(Network network) {
+        long dropped = network.droppedClientBytes(Direction.REPLIES);
         network.clientPorts().forEach(proxy -> proxy.drop(Direction.REPLIES));
+        return dropped;
     }
 
-    private static void heal(Network network) {
-        assertThat(network.droppedClientBytes(Direction.REPLIES))
-                .as("lost bytes of responses")
-                .isPositive();
+    /** The status of the leader can show a write before its response has reached the network. */
+    private static void healAfterALoss(Network network, long droppedBefore) {
+        await("a response is lost").until(() -> network.droppedClientBytes(Direction.REPLIES) > droppedBefore);
         network.heal();
     }
 }
