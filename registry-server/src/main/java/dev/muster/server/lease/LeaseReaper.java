@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  *       time.
  *   <li>The leases of a backup get more time, in each term that begins during the pause of the locks.
  *   <li>No lease expires while a fleet of clients is reconnecting; {@link ReconnectStorm} limits that time.
- *   <li>No lease expires while the client port is unreachable; {@link ExpiryPause} limits that time.
+ *   <li>No lease expires while the client port is unreachable, or the links of the leader are full; {@link ExpiryPause} limits that time.
  *   <li>After a restart of a majority, leases stay until their owners can have found the nodes; {@link RestartWait} limits that time.
  * </ul>
  */
@@ -78,7 +78,7 @@ public final class LeaseReaper implements ReplicaListener {
     private final EventLoop loop;
     private final OnDemandTimer ticks;
     private final LongConsumer expired;
-    private final BooleanSupplier isUnreachable;
+    private final BooleanSupplier renewalsAreBlocked;
     private final Queue<LeaseRenewals> renewals = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean updateQueued = new AtomicBoolean();
 
@@ -110,8 +110,8 @@ public final class LeaseReaper implements ReplicaListener {
         this.loop = loop;
         this.ticks = new OnDemandTimer(loop, TICK, this::tick, this::keepsTicking);
         this.expired = expired;
-        this.isUnreachable = isUnreachable;
-        this.pause = new ExpiryPause(isUnreachable);
+        this.renewalsAreBlocked = () -> isUnreachable.getAsBoolean() || replica.confirmsLate();
+        this.pause = new ExpiryPause(renewalsAreBlocked);
         this.restart = new MajorityRestart(replica, loop);
         this.restartWait = new RestartWait(restart, unfinished, reports, loop);
     }
@@ -248,7 +248,7 @@ public final class LeaseReaper implements ReplicaListener {
             lastMemberCheck = lastTick;
             scan(replica.state());
             storm = new ReconnectStorm(replica.state().sessions().all(), lastTick);
-            pause = new ExpiryPause(isUnreachable);
+            pause = new ExpiryPause(renewalsAreBlocked);
             deadlines.expectReturns();
         }
         outcomeListeners.forEach(Runnable::run);

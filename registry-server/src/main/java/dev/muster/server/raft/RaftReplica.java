@@ -279,6 +279,11 @@ public final class RaftReplica implements Replica {
         return parts.timeouts.congestion().isPresent();
     }
 
+    @Override
+    public boolean confirmsLate() {
+        return parts.leaderChecks.congestedLeader().confirmsLate();
+    }
+
     /** What keeps this node from committing or replicating as the leader. */
     public CommitStall commitStall() {
         return parts.commits.stall();

@@ -97,6 +97,7 @@ final class ReplicaComponents {
     final BackgroundTasks tasks;
     final CheckTimer checks;
     final ElectionTimeouts timeouts;
+    final LeaderChecks leaderChecks;
     final StateWaiters waiters;
     final LeadershipTracker leadership;
     final RegistryStateMachine stateMachine;
@@ -124,7 +125,6 @@ final class ReplicaComponents {
     private final EntryVerifier verifier = new EntryVerifier();
     private final RaftServer server;
     private final ReplicaWatchdog watchdog;
-    private final LeaderChecks leaderChecks;
     private final LeaderLivenessProbe leaderProbe;
 
     ReplicaComponents(DataFolder folder, RaftGroupConfig config, RaftOptions options, RaftMetrics metrics, Fatal fatal)

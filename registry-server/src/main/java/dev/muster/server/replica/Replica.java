@@ -97,6 +97,11 @@ public interface Replica extends AutoCloseable {
         return false;
     }
 
+    /** Whether this node leads, and congestion delays {@link #confirmLeadership} by more than an election timeout. */
+    default boolean confirmsLate() {
+        return false;
+    }
+
     /**
      * Completes when {@link #state()} is at or above the revision. There is no timeout: the caller completes or cancels
      * the future to end the wait, and the replica then releases it.

@@ -108,6 +108,19 @@ final class LeaseReaperTest {
     }
 
     @Test
+    void aLeaderWithFullLinksExpiresNothingAndThenGivesEachLeaseItsTime() {
+        long lease = Replicas.granted(replica, TTL);
+        replica.confirmLate(true);
+        loop.advance(Duration.ofMillis(3L * TTL));
+        replica.confirmLate(false);
+
+        loop.advance(ALMOST_TTL);
+        assertThat(exists(lease)).isTrue();
+        loop.advance(TICKS);
+        assertThat(exists(lease)).isFalse();
+    }
+
+    @Test
     void rareShortFaultsKeepNoLongLeaseAlive() {
         long lease = Replicas.granted(replica, 90_000);
 

@@ -27,6 +27,7 @@ public final class ScriptedReplica implements Replica {
     private Optional<Progress> progress = Optional.empty();
     private Set<String> silentMembers = Set.of();
     private boolean holdBarriers;
+    private boolean confirmsLate;
     private int throwingCalls;
     private int barriers;
     private long termAtStart;
@@ -77,6 +78,16 @@ public final class ScriptedReplica implements Replica {
     /** Sets the members that do not answer. */
     public void silentMembers(String... names) {
         silentMembers = Set.of(names);
+    }
+
+    /** Sets the answer of {@link #confirmsLate}. */
+    public void confirmLate(boolean isLate) {
+        confirmsLate = isLate;
+    }
+
+    @Override
+    public boolean confirmsLate() {
+        return confirmsLate;
     }
 
     /** Makes the next calls of state, submit or linearize throw. */

@@ -26,6 +26,7 @@ public final class CongestedLeader {
 
     private boolean isNewLeader = true;
     private long inheritedUntil;
+    private volatile boolean confirmsLate;
 
     /** {@code limit} is the longest election timeout as it is configured. */
     public CongestedLeader(String self, Duration limit, Congestion congestion, LongSupplier nanos) {
@@ -39,6 +40,12 @@ public final class CongestedLeader {
     /** Called in place of {@link #check} while this node does not lead. */
     void onFollowing() {
         isNewLeader = true;
+        confirmsLate = false;
+    }
+
+    /** Whether the last check has found evidence. Thread-safe. */
+    public boolean confirmsLate() {
+        return confirmsLate;
     }
 
     /** Returns evidence if the confirmations of the leader are late. See {@code LeaderConfirmations#unconfirmedNanos}. */
@@ -46,13 +53,11 @@ public final class CongestedLeader {
         long now = nanos.getAsLong();
         boolean isInherited = isNewLeader || now - inheritedUntil < 0;
         isNewLeader = false;
-        if (!congestion.isPresent()) {
-            return Optional.empty();
-        }
-        if (isInherited) {
+        if (isInherited && congestion.isPresent()) {
             inheritedUntil = now + CALM.toNanos();
         }
-        if (unconfirmedNanos.getAsLong() <= limit.toNanos()) {
+        confirmsLate = congestion.isPresent() && unconfirmedNanos.getAsLong() > limit.toNanos();
+        if (!confirmsLate) {
             return Optional.empty();
         }
         List<Follower> followers = others.get();

@@ -36,6 +36,19 @@ final class CongestedLeaderTest {
     }
 
     @Test
+    void confirmationsAreLateOnlyWhileALeaderHasEvidence() {
+        congestion.onNotice();
+        evidenceAt(LIMIT.plusNanos(1));
+        assertThat(leader.confirmsLate()).isTrue();
+        evidenceAt(LIMIT);
+        assertThat(leader.confirmsLate()).isFalse();
+
+        evidenceAt(LIMIT.plusNanos(1));
+        leader.onFollowing();
+        assertThat(leader.confirmsLate()).isFalse();
+    }
+
+    @Test
     void congestionAtTheElectionIsInheritedUntilTheLinksWereCalmForLong() {
         for (int burst = 0; burst < 5; burst++) {
             congestion.onNotice();
