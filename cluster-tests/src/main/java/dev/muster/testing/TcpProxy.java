@@ -55,6 +55,7 @@ public final class TcpProxy implements AutoCloseable {
 
     private final AtomicReference<Trap> trap = new AtomicReference<>(Trap.NONE);
     private final AtomicInteger killed = new AtomicInteger();
+    private final AtomicInteger heals = new AtomicInteger();
     private volatile CompletableFuture<Void> accepting = CompletableFuture.completedFuture(null);
     private volatile boolean open = true;
     private volatile int chunkBytes = CHUNK;
@@ -199,6 +200,7 @@ public final class TcpProxy implements AutoCloseable {
         trap.set(Trap.NONE);
         killed.set(0);
         accepting.complete(null);
+        heals.incrementAndGet();
         links.stream().filter(link -> link.hasLostData).forEach(Link::reset);
     }
 
@@ -368,6 +370,7 @@ public final class TcpProxy implements AutoCloseable {
                 for (int count = in.read(chunk); count >= 0; count = in.read(chunk)) {
                     rules.bytes.addAndGet(count);
                     rules.delayChunk();
+                    int earlierHeals = heals.get();
                     if (!dead && isTrapped(count)) {
                         dead = true;
                         hasLostData = true;
@@ -376,6 +379,11 @@ public final class TcpProxy implements AutoCloseable {
                     if (dead || rules.drop || isPartitioned()) {
                         hasLostData = true;
                         rules.droppedBytes.addAndGet(count);
+                        // A heal at this moment has not seen the loss, and TCP never goes on after a gap.
+                        if (heals.get() != earlierHeals) {
+                            reset();
+                            return;
+                        }
                         continue;
                     }
                     int allowed = rules.allowed(count);

@@ -40,6 +40,9 @@ final class LostReplyTest {
         Network network = cluster.network();
         MusterClient client = clientBehind(network, cluster);
         write(client, "before", 1).forEach(CompletableFuture::join);
+        // The cluster can have many thousand events of another test.
+        long newest = client.events().list(EventQuery.all().newestFirst(true)).findFirst().orElseThrow().sequence();
+        EventQuery ownEvents = EventQuery.all().fromSequence(newest);
         for (int round = 0; round < 3; round++) {
             long before = StateHashes.awaitQuiet(cluster).position().revision();
             long dropped = loseReplies(network);
@@ -50,7 +53,7 @@ final class LostReplyTest {
 
             assertAppliedOnce(cluster, "round" + round, writes, before);
             StateHashes.awaitEqual(cluster);
-            assertThat(cluster.client().events().list(EventQuery.all().service("round" + round)))
+            assertThat(cluster.client().events().list(ownEvents.service("round" + round)))
                     .as("each write changed its service once")
                     .hasSize(WRITES);
         }
