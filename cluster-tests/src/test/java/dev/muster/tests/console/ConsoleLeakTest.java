@@ -31,6 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class ConsoleLeakTest {
     private record Leak(String unit, String place, String field) {}
 
+    private static final int PHONE_WIDTH = 360;
     private static final List<Leak> LEAKS = List.of(
             new Leak("orders", "bean", "dev.muster.leaking.Orders.kept"),
             new Leak("catalog", "static", "dev.muster.leaking.Orders.BY_NUMBER"),
@@ -63,6 +64,7 @@ final class ConsoleLeakTest {
                                         .count()
                                 == LEAKS.size()));
         Browser browser = BROWSER.open(cluster.node(1), "keepers/app-7/orders");
+        assertFitsOnAPhone(browser);
         takePictures(browser);
 
         signInAsReader(cluster);
@@ -80,9 +82,15 @@ final class ConsoleLeakTest {
         }
     }
 
+    private static void assertFitsOnAPhone(Browser browser) {
+        browser.awaitText("Path to the holder");
+        browser.resize(PHONE_WIDTH, 800);
+        assertThat(browser.evaluate("document.documentElement.scrollWidth").getAsInt())
+                .isLessThanOrEqualTo(PHONE_WIDTH);
+    }
+
     private static void takePictures(Browser browser) throws IOException {
         Path folder = Path.of(System.getProperty("muster.screenshots", "target"));
-        browser.awaitText("Path to the holder");
         for (String theme : List.of("dark", "light")) {
             browser.preferColors(theme);
             browser.resize(1_280, 640, 1.5);

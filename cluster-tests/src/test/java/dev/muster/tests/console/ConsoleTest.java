@@ -73,7 +73,7 @@ final class ConsoleTest {
         browser.awaitText("Was about to fill its heap of 64.0 MiB, and was replaced.");
         browser.click("leaky-1");
 
-        browser.awaitTexts(".incident .holder", markup + " holds 50% of the heap (2.0 KiB).");
+        browser.awaitTexts(".incident .holder", markup + " holds 50% of the live data (2.0 KiB).");
         browser.awaitTexts(".path .name", markup + ": Map", "…");
         browser.awaitTexts(".course .hint span", "20%, 1 min earlier", "80% at the incident");
         assertThat(browser.texts(".incident img")).isEmpty();

@@ -114,7 +114,7 @@ final class Keeper implements AutoCloseable {
         analyzer = new DumpAnalyzer(archive, processes::availableMemory);
         KeeperContext context = context(config, guard, processes, archive);
 
-        KeeperContext.RegistryAccess access = registryAccess(registrations, client);
+        KeeperContext.RegistryAccess access = registryAccess(registrations, client, registry);
         ownRegistration =
                 new KeeperRegistration(config, desired -> access.setDesired(KeeperRegistration.NAME, desired));
         units = new HostUnits(context, access, config.host());
@@ -290,8 +290,13 @@ final class Keeper implements AutoCloseable {
     }
 
     private static KeeperContext.RegistryAccess registryAccess(
-            @Nullable UnitRegistrations registrations, @Nullable MusterClient client) {
+            @Nullable UnitRegistrations registrations, @Nullable MusterClient client, @Nullable RegistryWatch watch) {
         return new KeeperContext.RegistryAccess() {
+            @Override
+            public boolean isAway() {
+                return watch != null && !watch.problem().isEmpty();
+            }
+
             @Override
             public Optional<ServiceView> view(String namespace, String service) {
                 return Optional.ofNullable(client).map(present -> present.view(namespace, service));

@@ -49,8 +49,10 @@ final class ManifestView {
                         .map(obstacle -> "stops the process first, because " + obstacle)
                         .orElse("overlaps with the old process")
                 + (manifest.replacesEarly()
-                        ? "; it also begins when the heap of a JVM is nearly full and can grow"
-                        : "");
+                        ? "; it also begins when the heap of a JVM is nearly full"
+                                + (Overlap.obstacle(manifest).isPresent() ? " and can grow" : "")
+                        : "")
+                + (manifest.memoryLimit().isPresent() ? "; it also begins when the unit stays above memory.limit" : "");
     }
 
     private static String endpoints(Listing listing) {

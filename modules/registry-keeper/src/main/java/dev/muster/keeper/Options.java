@@ -28,8 +28,8 @@ import java.util.regex.Pattern;
 final class Options {
     static final String HELP = """
             muster keeper run [OPTIONS]
-              --manifests FOLDER       the manifests, one *.yaml for each unit (/etc/muster/keeper)
-              --data FOLDER            the state of the keeper (/var/lib/muster-keeper)
+              --manifests DIRECTORY    the manifests, one *.yaml for each unit (/etc/muster/keeper)
+              --data DIRECTORY         the state of the keeper (/var/lib/muster-keeper)
               --endpoints HOST:PORT,.. client ports of the nodes; "none": without a registry
                                        (MUSTER_ENDPOINTS, else peers in the file MUSTER_CONFIG or
                                        /etc/muster/muster.yaml, else 127.0.0.1, ports 7440, 7450 and 7460)
@@ -38,7 +38,7 @@ final class Options {
               --cert FILE              the certificate of this keeper (MUSTER_CERT)
               --key FILE               the private key of the certificate (MUSTER_KEY)
               --host NAME              by which this keeper is listed (the host's name)
-              --archive FOLDER         bundles of incidents (bundles in --data)
+              --archive DIRECTORY      bundles of incidents (bundles in --data)
               --namespace NAME         of units that name none (default)
               --lease DURATION         how long units stay listed while no keeper runs, 1s to 1h (10s)
               --token-file FILE        the token of this keeper (MUSTER_TOKEN_FILE, or the token in MUSTER_TOKEN)
@@ -48,7 +48,7 @@ final class Options {
               --shutdown-at-exit       SIGTERM drains and stops all units; the default for the first process of a container
               --daemon                 runs in the background and watches itself, where no init system does;
                                        its output is in keeper.log, its process id in keeper.pid of --data
-            muster keeper validate [-w FORMAT] [--default-user NAME] FILE|FOLDER
+            muster keeper validate [-w FORMAT] [--default-user NAME] FILE|DIRECTORY
               reads manifests and says what is wrong, or what it understood: as a table, json, or simple,
               which is tab-separated; the default user is that of the keeper in
               MUSTER_KEEPER_DATA or /var/lib/muster-keeper""";

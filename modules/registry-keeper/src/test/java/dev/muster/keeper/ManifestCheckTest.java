@@ -77,7 +77,7 @@ final class ManifestCheckTest {
                                 + " every 200ms | - | 90s | 2s | 10s",
                         "",
                         "a replacement of orders-1 overlaps with the old process; it also begins when the heap of a JVM is"
-                                + " nearly full and can grow");
+                                + " nearly full");
         assertThat(text(err)).isEmpty();
     }
 

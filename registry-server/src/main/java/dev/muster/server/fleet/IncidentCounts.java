@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.fleet;
 
+import dev.muster.reserved.IncidentFields;
 import dev.muster.reserved.IncidentType;
 import dev.muster.v1.Event;
 import dev.muster.v1.EventType;
@@ -34,11 +35,16 @@ public final class IncidentCounts {
     /** The times of the events never decrease. */
     void add(Event event, long millis) {
         String label = event.getType() == EventType.EVENT_TYPE_CLIENT ? LABELS.get(event.getKind()) : null;
-        if (label != null) {
+        if (label != null && !isSurvivedOverflow(event)) {
             long minute = millis / MINUTE_MILLIS;
             minutes.headMap(minute - MINUTES).clear();
             minutes.computeIfAbsent(minute, key -> new TreeMap<>()).merge(label, 1, Integer::sum);
         }
+    }
+
+    /** The process serves on, and nothing leaks. */
+    private static boolean isSurvivedOverflow(Event event) {
+        return "NO_OVERLAP".equals(IncidentFields.parse(event.getCause()).get("reason"));
     }
 
     /** Leaves out the kinds without an incident. */

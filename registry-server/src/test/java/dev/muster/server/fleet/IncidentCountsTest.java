@@ -13,6 +13,22 @@ final class IncidentCountsTest {
     private static final long MINUTE = 60_000;
 
     @Test
+    void survivedStackOverflowIsNoUnhealedLeak() {
+        IncidentCounts counts = new IncidentCounts();
+        for (String reason : List.of("NO_OVERLAP", "NO_HOST_MEMORY")) {
+            counts.add(
+                    Event.newBuilder()
+                            .setType(EventType.EVENT_TYPE_CLIENT)
+                            .setKind("memory_error_without_restart")
+                            .setCause("orders: text {reason=" + reason + "} [2026-01-31T12:00:00Z orders.m1 journal#1]")
+                            .build(),
+                    MINUTE);
+        }
+
+        assertThat(counts.withinAnHourOf(MINUTE)).isEqualTo(Map.of("memory_unhealed", 1));
+    }
+
+    @Test
     void historyCountsTheIncidentsOfTheLastHourByKind() {
         FleetHistory history = new FleetHistory(10, 10);
         List<String> kinds = List.of(

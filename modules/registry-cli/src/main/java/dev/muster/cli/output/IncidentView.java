@@ -27,13 +27,21 @@ public final class IncidentView {
                 .details("NUMBER");
     }
 
-    /** Returns the id of the newest incident that reports a memory error. */
+    /** Returns the id of the newest incident that reports a memory error of a JVM. */
     public static Optional<String> lastMemoryError(JsonObject answer) {
         return incidents(answer).stream()
                 .filter(incident -> UnitView.text(incident, "type").startsWith("MEMORY_"))
                 .map(incident -> UnitView.text(incident, "id"))
+                .filter(id -> incidents(answer).stream().noneMatch(incident -> isAtLimit(incident, id)))
                 .distinct()
                 .reduce((older, newer) -> newer);
+    }
+
+    /** The program of such an incident need not be a JVM. */
+    private static boolean isAtLimit(JsonObject incident, String id) {
+        return UnitView.text(incident, "id").equals(id)
+                && incident.get("fields") instanceof JsonObject fields
+                && UnitView.text(fields, "kind").equals("LIMIT");
     }
 
     private static List<JsonObject> incidents(JsonObject answer) {

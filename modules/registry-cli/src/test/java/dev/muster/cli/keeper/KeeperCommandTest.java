@@ -105,6 +105,32 @@ final class KeeperCommandTest {
     }
 
     @Test
+    void onlyATerminalShowsResidentMemoryWithItsLimit() {
+        answer = UNITS.replace("\"ports\"", "\"memoryBytes\":52428800,\"memoryLimitBytes\":83886080,\"ports\"");
+        StringWriter screen = new StringWriter();
+        Console terminal = new Console(
+                new PrintWriter(screen), new PrintWriter(new StringWriter()), question -> Optional.empty(), true);
+
+        shell.run(terminal, "keeper", "ps", "--data", folder.toString());
+
+        assertThat(screen.toString()).containsPattern("RESIDENT.*\n.* 50.0 MiB of 80.0 MiB");
+        assertThat(run("keeper", "ps").data()).doesNotContain("RESIDENT", "MiB");
+    }
+
+    @Test
+    void capAndLimitWithoutEffectAreNamed() {
+        answer = """
+                {"units":[{"unit":"web","phase":"ready","capHasNoEffect":true},\
+                {"unit":"hidden","phase":"ready","memoryBytes":0,"memoryLimitBytes":83886080},\
+                {"unit":"fine","phase":"ready","capHasNoEffect":false,"memoryBytes":9,"memoryLimitBytes":83886080}]}""";
+
+        assertThat(run("keeper", "ps").messages().lines())
+                .satisfiesExactly(
+                        line -> assertThat(line).startsWith("web: memory.cap has no effect"),
+                        line -> assertThat(line).startsWith("hidden: memory.limit has no effect"));
+    }
+
+    @Test
     void unitsAreListed() {
         answer = UNITS;
         assertThat(run("keeper", "ps").data()).isEqualTo("""
@@ -250,6 +276,18 @@ final class KeeperCommandTest {
                      7  1970-01-01T00:00:05Z  orders.2  GAVE_UP  exit 1
                 """);
         assertThat(orders).containsExactly("{\"do\":\"incidents\",\"unit\":\"orders\",\"limit\":5}");
+    }
+
+    @Test
+    void exceededLimitLeadsToNoHeapDump() {
+        answer = """
+                {"bundle":"","incidents":[{"id":"web.m1","type":"MEMORY_ERROR_WITH_RESTART_BEFORE","fields":{"kind":"LIMIT"}},\
+                {"id":"web.m1","type":"MEMORY_ERROR_WITH_RESTART_AFTER"}]}""";
+
+        Run run = run("keeper", "incidents");
+
+        assertThat(run.data()).contains("web.m1");
+        assertThat(run.messages()).isEmpty();
     }
 
     @Test

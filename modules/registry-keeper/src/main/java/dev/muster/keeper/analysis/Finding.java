@@ -99,11 +99,11 @@ record Finding(long heapBytes, String holder, long bytes, List<Step> path) {
     DumpAnalysis.Report toReport() {
         if (holder.isEmpty()) {
             return new DumpAnalysis.Report(
-                    "no field holds " + LeakPath.MIN_PERCENT + "% of the heap of " + mebibytes(heapBytes),
+                    "no field holds " + LeakPath.MIN_PERCENT + "% of the live data of " + mebibytes(heapBytes),
                     Map.of("heap", Long.toString(heapBytes)));
         }
         return new DumpAnalysis.Report(
-                holder + " holds " + percent(bytes, heapBytes) + "% of the heap (" + mebibytes(bytes) + ")",
+                holder + " holds " + percent(bytes, heapBytes) + "% of the live data (" + mebibytes(bytes) + ")",
                 Map.of(
                         "heap", Long.toString(heapBytes),
                         "held", Long.toString(bytes),

@@ -37,6 +37,8 @@ public sealed interface MemoryGrowth {
         /** The last replacement at the same size is too recent. */
         TOO_SOON,
         /** The program needs about its limit from the start. */
-        NEEDED_AT_START
+        NEEDED_AT_START,
+        /** Without the registry, callers would not learn the port of a successor. */
+        NO_REGISTRY
     }
 }

@@ -18,10 +18,19 @@ public final class MemorySizing {
     /** Matches {@code -XX:MaxHeapSize=1048576} and the table format {@code MaxHeapSize = 1048576}. */
     private static final Pattern FLAG = Pattern.compile("\\b([A-Za-z]+) *= *([0-9]+)");
 
+    private static final int MIB_BITS = 20;
+
     private final MemoryPolicy policy;
+    private final long overheadBytes;
 
     public MemorySizing(MemoryPolicy policy) {
+        this(policy, 0);
+    }
+
+    /** {@code overheadBytes} is what a new instance needs besides its sizes, for example for classes, compiled code and threads. */
+    public MemorySizing(MemoryPolicy policy, long overheadBytes) {
         this.policy = policy;
+        this.overheadBytes = overheadBytes;
     }
 
     /**
@@ -98,15 +107,16 @@ public final class MemorySizing {
     }
 
     /** Present if the host has too little memory for a new instance of this size. */
-    public Optional<Refused> lackOfRoom(long requiredBytes, long hostFreeBytes) {
+    public Optional<Refused> lackOfRoom(long sizeBytes, long hostFreeBytes) {
+        long requiredBytes = sizeBytes + overheadBytes;
         if (requiredBytes <= hostFreeBytes - policy.reserveBytes()) {
             return Optional.empty();
         }
         return Optional.of(new Refused(
                 Reason.NO_HOST_MEMORY,
-                "a second instance beside the old one needs " + MemorySize.print(requiredBytes)
-                        + " and the host can provide " + MemorySize.print(Math.max(0, hostFreeBytes)) + ", of which "
-                        + MemorySize.print(policy.reserveBytes()) + " stay free; free memory or lower the size"));
+                "a second instance beside the old one needs " + (requiredBytes >> MIB_BITS) + " MiB and a reserve of "
+                        + (policy.reserveBytes() >> MIB_BITS) + " MiB, but host or cgroup have only "
+                        + (Math.max(0, hostFreeBytes) >> MIB_BITS) + " MiB left; free memory or lower the size"));
     }
 
     /** Estimates the memory of the new instance: the heap, plus the size of the option if it is outside the heap. */

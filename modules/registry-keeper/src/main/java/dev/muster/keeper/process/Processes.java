@@ -139,6 +139,11 @@ public final class Processes {
                 CgroupMemory.room(PROC.resolve("self")).orElse(Long.MAX_VALUE));
     }
 
+    /** The resident memory of a process that no file backs, in bytes; 0 if unknown. Unlike {@link ResidentMemory}, it does not block. */
+    public long privateMemory(long pid) {
+        return figure(pid + "/status", "RssAnon:") << KIB_BITS;
+    }
+
     private static long figure(String file, String label) {
         try (Stream<String> lines = Files.lines(PROC.resolve(file))) {
             return lines.filter(line -> line.startsWith(label))

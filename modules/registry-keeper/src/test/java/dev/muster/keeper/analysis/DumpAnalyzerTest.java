@@ -48,7 +48,7 @@ final class DumpAnalyzerTest {
     void namesTheHolderOfACompressedDump() throws Exception {
         DumpAnalysis.Report report = analyse(SampleDump.gzip(SampleDump.of("A,\nLL", 1_000)), ROOM, TIMEOUT);
 
-        assertThat(report.text()).startsWith("shop.Node.A??LL holds 100% of the heap");
+        assertThat(report.text()).startsWith("shop.Node.A??LL holds 100% of the live data");
         assertThat(report.fields())
                 .containsEntry("path", "100,1,static Node.A??LL,Node[],1;100,1,,Node;100,1,next,Node");
     }

@@ -151,7 +151,7 @@ final class MemorySizingTest {
                         MemoryErrorKind.DIRECT, direct.options(), Map.of(), 0, (64 + 115) * MIB + reserve - 1)))
                 .isEqualTo(Reason.NO_HOST_MEMORY);
         Refused words = (Refused) knobs.next(HEAP, launch.options(), Map.of(), 0, -1);
-        assertThat(words.text()).contains("needs 74m").contains("can provide 0");
+        assertThat(words.text()).contains("needs 74 MiB").contains("only 0 MiB left");
     }
 
     @Test

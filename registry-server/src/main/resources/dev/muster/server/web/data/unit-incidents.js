@@ -41,6 +41,7 @@ const REASONS = new Map(
     NO_OVERLAP: 'it still serves, and gets a larger stack at its next start',
     TOO_SOON: 'the last replacement is too recent',
     NEEDED_AT_START: 'it needs that much from its start',
+    NO_REGISTRY: 'no node of the registry served',
   }),
 );
 
@@ -155,7 +156,7 @@ export function summaryOf(incident) {
  */
 export function holderOf({ holder, held, heap, grown }) {
   if (holder) {
-    return `${holder} holds ${Math.round((100 * Number(held)) / Number(heap))}% of the heap (${bytes(Number(held))}).`;
+    return `${holder} holds ${Math.round((100 * Number(held)) / Number(heap))}% of the live data (${bytes(Number(held))}).`;
   }
   return grown ? `The class that grew most is ${grown}.` : '';
 }

@@ -59,6 +59,12 @@ export function IncidentItem(incident) {
       <span class="quiet"><${Time} at=${events[0].time} /></span>
     </div>
     ${holderOf(fields) && html`<p class="holder"><${Literal} text=${holderOf(fields)} /></p>`}
+    ${
+      fields.kind === 'HEAP' &&
+      fields.outcome === 'replaced' &&
+      !fields.holder &&
+      html`<p class="quiet">No field is known. On the host, <${Literal} text=${`muster keeper heap ${id}`} /> finds it, or says why it cannot.</p>`
+    }
     ${evidence(fields)}
     ${isAboutMemory(incident) ? html`<details><summary>Reports of <${Literal} text=${id} /></summary>${reports}</details>` : reports}
   </li>`;
@@ -81,7 +87,7 @@ function unitRow(ofUnit) {
 }
 
 /**
- * One row for each unit with a recent memory incident, crash loop or failed deployment.
+ * One row for each unit with a recent memory incident, crash loop or failed deployment. Those that were not healed come first.
  * @param {Outcome<Awaited<ReturnType<typeof readIncidents>>>} outcome
  */
 export function RecentIncidents({ value, error }) {
@@ -96,7 +102,8 @@ export function RecentIncidents({ value, error }) {
     const name = `${incident.keeper} ${incident.unit}`;
     units.set(name, [...(units.get(name) ?? []), incident]);
   }
-  const rows = [...units.values()].map(unitRow);
+  const isBad = (/** @type {Incident[]} */ [newest]) => Number(summaryOf(newest).level === 'bad');
+  const rows = [...units.values()].sort((one, other) => isBad(other) - isBad(one)).map(unitRow);
   return (
     rows.length > 0 &&
     html`<${Card} title="Incidents of units within a day">

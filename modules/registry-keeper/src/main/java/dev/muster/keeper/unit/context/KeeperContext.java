@@ -138,6 +138,9 @@ public record KeeperContext(
         /** A live view of a service; empty without a registry. */
         Optional<ServiceView> view(String namespace, String service);
 
+        /** Whether the keeper has a registry of which no node serves at present. */
+        boolean isAway();
+
         /** See {@link UnitRegistrations#setDesired}. */
         void setDesired(String name, Optional<UnitRegistrations.DesiredRegistration> desired);
 

@@ -34,6 +34,10 @@ import org.jspecify.annotations.Nullable;
 public final class MemoryHealing {
     private static final Duration QUIET_PERIOD = Duration.ofHours(1);
     private static final int BASE_36 = 36;
+    private static final String NO_ROOM = "the host has no room for two processes";
+    private static final MemoryGrowth.Refused NO_REGISTRY = new MemoryGrowth.Refused(
+            MemoryGrowth.Reason.NO_REGISTRY,
+            "no node of the registry serves, so callers would not find a successor; the replacement waits for the registry");
 
     /** The replacements for one size, and the time of the last one. */
     private record Budget(int used, Instant last) {}
@@ -47,6 +51,8 @@ public final class MemoryHealing {
     private final RefusedErrors refusals;
     private final MinimumDistance distance = new MinimumDistance();
     private @Nullable LimitWatch limit;
+    /** The last process whose leak was seen, but which could not get a successor beside it. */
+    private @Nullable UnitProcess leaking;
 
     public MemoryHealing(
             Supplier<Manifest> inForce,
@@ -120,6 +126,14 @@ public final class MemoryHealing {
         if ((error.early() && !inForce.get().replacesEarly()) || (isOptional && obstacle.isPresent())) {
             return Optional.empty();
         }
+        if (error.early() && obstacle.isEmpty() && lacksRegistry()) {
+            return refuse(process, error, NO_REGISTRY, now);
+        }
+        // The heap will not recover, and waiting for the hang would only prolong the outage.
+        boolean hasLeakedFull = process == leaking && error.kind() == MemoryErrorKind.HEAP && !error.early();
+        if (hasLeakedFull && lacksRegistry()) {
+            obstacle = obstacle.or(() -> Optional.of("callers find only its port while no node of the registry serves"));
+        }
         boolean servesOn =
                 error.kind() == MemoryErrorKind.STACK && process.phase() == Phase.READY && obstacle.isPresent();
         int used = MemoryOption.forError(error.kind())
@@ -130,14 +144,16 @@ public final class MemoryHealing {
             return Optional.empty();
         }
         MemoryGrowth growth = growth(process, error, used, obstacle.isEmpty());
-        if (process.phase() == Phase.HUNG && obstacle.isEmpty() && growth instanceof MemoryGrowth.Refused) {
-            // The process is killed in any case, which frees its memory.
-            obstacle = Optional.of("the host has no room for two processes");
+        boolean isLost = process.phase() == Phase.HUNG || hasLeakedFull;
+        if (isLost && obstacle.isEmpty() && growth instanceof MemoryGrowth.Refused) {
+            // The process has to end in any case, which frees its memory.
+            obstacle = Optional.of(NO_ROOM);
             growth = growth(process, error, used, false);
         }
         if (growth instanceof MemoryGrowth.Refused refusal) {
             Optional<Long> heap = process.size(MemoryOption.HEAP);
-            return error.early() && obstacle.isEmpty() && heap.isPresent()
+            boolean keepsSize = error.early() ? obstacle.isEmpty() : hasLeakedFull && process.isServing();
+            return keepsSize && heap.isPresent()
                     ? replaceAtSameSize(process, error, heap.get(), obstacle, now)
                     : refuse(process, error, refusal, now);
         }
@@ -169,19 +185,26 @@ public final class MemoryHealing {
         }
         Optional<MemoryGrowth.Refused> refusal =
                 inForce.get().memory().restarts() == 0 ? Optional.of(MemorySizing.SWITCHED_OFF) : watch.futility();
-        return refusal.isPresent()
-                ? refuse(process, error, refusal.get(), now)
-                : replaceAtSameSize(process, error, watch.startBytes(), obstacle, now);
+        if (refusal.isPresent()) {
+            return refuse(process, error, refusal.get(), now);
+        }
+        // Otherwise the program would grow until the kernel kills it, or another process.
+        Optional<String> hindrance = obstacle.or(() -> lackOfRoom(watch.startBytes()).map(lack -> NO_ROOM));
+        return hindrance.isEmpty() && lacksRegistry()
+                ? refuse(process, error, NO_REGISTRY, now)
+                : replaceAtSameSize(process, error, watch.startBytes(), hindrance, now);
+    }
+
+    private boolean lacksRegistry() {
+        return inForce.get().listing().isPresent() && host.lacksRegistry().getAsBoolean();
     }
 
     /** {@code neededBytes} is the memory of the new process. */
     private Optional<Replacement> replaceAtSameSize(
             UnitProcess process, MemoryError error, long neededBytes, Optional<String> obstacle, Instant now) {
+        long overhead = error.kind() == MemoryErrorKind.LIMIT ? 0 : overhead(process);
         Optional<MemoryGrowth.Refused> refusal = distance.refusal(now)
-                .or(() -> obstacle.isPresent()
-                        ? Optional.empty()
-                        : sizing().lackOfRoom(
-                                        neededBytes, host.availableMemory().getAsLong()));
+                .or(() -> obstacle.isPresent() ? Optional.empty() : lackOfRoom(neededBytes + overhead));
         if (refusal.isPresent()) {
             return refuse(process, error, refusal.get(), now);
         }
@@ -190,11 +213,29 @@ public final class MemoryHealing {
         MemoryOption.forError(error.kind())
                 .ifPresent(
                         option -> budgets.computeIfPresent(option, (same, budget) -> new Budget(budget.used(), now)));
-        return Optional.of(announce(process, error, Optional.empty(), "the size stays", obstacle, now));
+        String change = error.kind() == MemoryErrorKind.LIMIT ? "the limit stays" : "the size stays";
+        return Optional.of(announce(process, error, Optional.empty(), change, obstacle, now));
+    }
+
+    private Optional<MemoryGrowth.Refused> lackOfRoom(long neededBytes) {
+        return sizing(0).lackOfRoom(neededBytes, host.availableMemory().getAsLong());
+    }
+
+    /** What the JVM of this process uses beyond its heap. Its successor will need the same. */
+    private long overhead(UnitProcess process) {
+        long resident = process.jvm()
+                .process()
+                .map(jvm -> host.privateMemory().applyAsLong(jvm.pid()))
+                .orElse(0L);
+        return Math.max(0, resident - process.size(MemoryOption.HEAP).orElse(resident));
     }
 
     private Optional<Replacement> refuse(
             UnitProcess process, MemoryError error, MemoryGrowth.Refused refusal, Instant now) {
+        boolean lacksSuccessor = refusal.reason() == MemoryGrowth.Reason.NO_HOST_MEMORY || refusal.equals(NO_REGISTRY);
+        if (lacksSuccessor && error.early() && error.kind() == MemoryErrorKind.HEAP) {
+            leaking = process;
+        }
         refusals.add(process, error, refusal, () -> newName(now), now);
         return Optional.empty();
     }
@@ -203,7 +244,7 @@ public final class MemoryHealing {
         long freed = overlaps || process.phase() == Phase.DOWN
                 ? 0
                 : process.size(MemoryOption.HEAP).orElse(0L);
-        return sizing().next(
+        return sizing(overlaps ? overhead(process) : 0).next(
                         error.kind(),
                         process.options(),
                         process.jvm().sizes(),
@@ -211,12 +252,12 @@ public final class MemoryHealing {
                         host.availableMemory().getAsLong() + freed);
     }
 
-    private MemorySizing sizing() {
+    private MemorySizing sizing(long overheadBytes) {
         Manifest.Memory policy = inForce.get().memory();
         Map<MemoryOption, Long> caps = new EnumMap<>(MemoryOption.class);
         policy.capBytes().ifPresent(cap -> Stream.of(MemoryOption.values()).forEach(option -> caps.put(option, cap)));
         return new MemorySizing(
-                new MemoryPolicy(policy.growthPercent(), caps, policy.restarts(), MemoryPolicy.RESERVE_BYTES));
+                new MemoryPolicy(policy.growthPercent(), caps, policy.restarts(), MemoryPolicy.RESERVE_BYTES), overheadBytes);
     }
 
     private Replacement announce(

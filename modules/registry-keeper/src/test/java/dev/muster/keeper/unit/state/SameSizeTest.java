@@ -120,6 +120,73 @@ final class SameSizeTest {
         assertThat(host.programs.get(2L).options).containsExactly("-Xmx64m");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {AT_CAP, ""})
+    void successorNeedsRoomForWhatTheJvmUsesBesideItsHeap(String cap) {
+        start(JAVA, OVERLAP, cap);
+        host.availableMemory = 190L << 20;
+        host.privateMemory = 200L << 20;
+
+        leak(false);
+        runServing(20);
+
+        assertThat(host.programs).containsOnlyKeys(1L);
+        assertThat(host.memoryIncidents()).singleElement().asString().contains("NO_HOST_MEMORY", "needs 200 MiB");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "NO_HOST_MEMORY, cap: 64MiB, -Xmx64m",
+        "NO_HOST_MEMORY, restarts: 3, -Xmx74m",
+        "NO_REGISTRY, cap: 64MiB, -Xmx64m",
+        "NO_REGISTRY, restarts: 3, -Xmx74m"
+    })
+    void leakWithoutASuccessorIsRestartedAtItsFirstError(String reason, String memory, String size) {
+        start(JAVA, OVERLAP, "memory: {" + memory + "}");
+        if (reason.equals("NO_REGISTRY")) {
+            host.registryAnswers = false;
+            host.isRegistryKnownAway = true;
+        } else {
+            host.availableMemory = 100L << 20;
+        }
+        leak(false);
+        runServing(20);
+        assertThat(host.programs).containsOnlyKeys(1L);
+        assertThat(host.memoryIncidents()).singleElement().asString().startsWith("WITHOUT_RESTART " + reason);
+        int slot = serving().slot();
+
+        host.error(serving(), HEAP, false);
+        host.run(15);
+
+        assertThat(host.programs).containsOnlyKeys(2L);
+        assertThat(host.programs.get(2L).options).endsWith(size);
+        assertThat(serving().slot()).as("the slot, and with it the port").isEqualTo(slot);
+    }
+
+    @Test
+    void limitWaitsForTheRegistry() {
+        start("argv: [/bin/node]", OVERLAP, LIMITED);
+        host.isRegistryKnownAway = true;
+        use(200, age -> 40 + age / 2);
+        assertThat(host.programs).containsOnlyKeys(1L);
+        assertThat(host.memoryIncidents()).singleElement().asString().startsWith("WITHOUT_RESTART NO_REGISTRY");
+
+        host.isRegistryKnownAway = false;
+        use(30, age -> 40 + age / 2);
+        assertThat(host.programs).containsOnlyKeys(2L);
+    }
+
+    @Test
+    void limitWithoutRoomStopsTheProgramFirst() {
+        start("argv: [/bin/node]", OVERLAP, LIMITED);
+        host.availableMemory = 70L << 20;
+
+        use(200, age -> 40 + age / 2);
+
+        assertThat(host.programs).containsOnlyKeys(2L);
+        assertThat(host.memoryIncidents()).first().asString().contains("no room for two processes, so it is stopped");
+    }
+
     @Test
     void survivedStackOverflowsStopNoProcessThatCannotOverlap() {
         start(JAVA, FIXED);

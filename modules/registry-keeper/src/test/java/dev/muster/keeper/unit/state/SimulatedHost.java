@@ -92,6 +92,9 @@ final class SimulatedHost {
     List<String> scriptOptions = List.of();
 
     long availableMemory = MEMORY;
+    long privateMemory;
+    /** A keeper notices only after some seconds that the registry does not answer. */
+    boolean isRegistryKnownAway;
     int effectsUntilKill = -1;
     boolean registryAnswers = true;
     boolean finishesBundles = true;
@@ -154,7 +157,7 @@ final class SimulatedHost {
                 manifest,
                 ManifestOrigin.FILE,
                 stored,
-                new HostFacts("boot", MEMORY, () -> availableMemory, random),
+                new HostFacts("boot", MEMORY, () -> availableMemory, pid -> privateMemory, () -> isRegistryKnownAway, random),
                 now);
         for (UnitProcess process : machine.processes()) {
             if (programs.containsKey(process.start())) {
