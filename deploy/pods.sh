@@ -11,7 +11,7 @@ Operates a cluster of the chart or the manifests. No command deletes a volume.
 
   restart [--all]      Replaces the pods with a former image or former settings, or all pods, one at a time. Stops no
                        node while another one is down.
-  save FILE            Saves a backup on this machine, and verifies it.
+  save FILE            Saves a backup on this machine through a forwarded port, and verifies it.
   restore FILE [--yes] Verifies the backup, stops all nodes, and starts a new cluster from it. The former data stay on
                        each volume, in before-restore. Needs --yes if a pod is ready.
   recover POD FILE [--up-to-damage]
@@ -29,6 +29,7 @@ END
 }
 
 readonly invalid=3 refused=4 not_healthy=5 data=/var/lib/muster
+readonly lost_host='docs/operating/kubernetes-backup.md#a-host-is-lost'
 launcher=$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")")/muster
 name=muster patience=300 flag='' kubectl=(kubectl) words=()
 
@@ -92,6 +93,24 @@ is_ready() { sort_pods && [[ " $ready" == *" $1 "* ]]; }
 
 all_are_ready() { sort_pods && [[ -z $unready ]]; }
 
+# A pod ends only when its kubelet confirms that, so a repair could not replace a pod on a lost host. Kubernetes notices the loss after
+# a minute, and tells only users who may read nodes. So ready pods are also asked. usage: require_hosts POD...
+require_hosts() {
+  local pod host state answer
+  for pod in "$@"; do
+    host=$(field "pod/$pod" .spec.nodeName)
+    [[ -n $host ]] || continue
+    state=$(field "node/$host" '.status.conditions[?(@.type=="Ready")].status' 2>/dev/null) || true
+    [[ $state != Unknown ]] ||
+      fail $not_healthy "$host, the host of $pod, does not answer; no node was stopped. Start the host, or see $lost_host"
+    [[ " $ready" != *" $pod "* ]] || answer=$(in_node "$pod" true 2>&1) ||
+      fail $not_healthy "$pod on $host does not answer; no node was stopped. If the host is lost, see $lost_host"$'\n'"$answer"
+  done
+}
+
+# usage: in_node POD COMMAND...
+in_node() { kube exec "$1" --container muster -- "${@:2}"; }
+
 # usage: is_replaced POD FORMER_UID
 is_replaced() {
   local uid
@@ -104,7 +123,7 @@ evict() {
   local uid
   uid=$(field "pod/$1" .metadata.uid)
   [[ -z $uid ]] || await "the permission to stop $1, which needs all other pods to be ready" request_eviction "$1" "$uid"
-  await "a new pod $1" is_replaced "$1" "$uid"
+  await "a new pod $1; if its host is lost, see $lost_host" is_replaced "$1" "$uid"
 }
 
 # usage: request_eviction POD UID
@@ -146,8 +165,17 @@ hold_one() {
 in_held() { kube exec "$1" --container hold -- "${@:2}"; }
 
 await_held() {
-  await "$1 to start without its node; if its volume is lost, delete the claim data-$1 and the pod" \
+  await "$1 to start without its node; 'kubectl describe pod $1' says why. If its volume or host is lost, see $lost_host" \
     in_held "$1" test -e "/run/hold/$1"
+}
+
+# Replaces pods by new ones, which the ConfigMap has to hold already. usage: stop_nodes POD...
+stop_nodes() {
+  local pod
+  say "stopping $*"
+  kube delete pod "$@" --ignore-not-found --timeout "${patience}s" >/dev/null ||
+    fail $not_healthy "not all of $* have ended; if a host is lost, see $lost_host"
+  for pod in "$@"; do await_held "$pod"; done
 }
 
 release() {
@@ -190,11 +218,17 @@ replace() {
   say "replacing $1"
   # Kubernetes learns of a failed node only after some seconds. The nodes know it at once.
   if [[ " $ready" == *" $1 "* ]]; then
-    await "a healthy cluster before $1 is stopped" kube exec "$1" --container muster -- muster upgrade plan
+    await "a healthy cluster before $1 is stopped" in_node "$1" muster upgrade plan
   fi
   evict "$1"
-  await "$1 to be ready; see 'kubectl logs $1'" is_ready "$1"
+  trap 'say "if the change is the cause, undo it now, and run this command again: until then each new pod gets the change"' EXIT
+  await "$1 to be ready; see 'kubectl logs $1'" is_decided "$1"
+  is_ready "$1" || fail $not_healthy "$1 refuses its settings:"$'\n'"$(kube logs "$1" --container muster --tail 20 2>&1)"
+  trap - EXIT
 }
+
+# Whether a pod is ready, or its node has exited because of its settings.
+is_decided() { is_ready "$1" || [[ " $(field "pod/$1" '.status.containerStatuses[*]..exitCode') " == *" $invalid "* ]]; }
 
 # Writes the output of a command to a file, if it is a whole backup. "kubectl exec" can lose the end of the output and
 # succeed. usage: download FILE COMMAND...
@@ -210,17 +244,54 @@ save() {
   sort_pods
   [[ -n $ready ]] || fail $not_healthy "no pod is ready; start the nodes, or see 'pods.sh recover' if volumes are lost"
   trap 'rm -f -- "${draft:-}"' EXIT
-  download "$1" kube exec "${ready%% *}" --container muster -- muster backup save -
+  local pod=${ready%% *}
+  if kube auth can-i create "pods/$pod" --subresource portforward --quiet 2>/dev/null; then
+    download "$1" through_port "$pod" backup save -
+  else
+    say "warning: you may not forward ports (pods/portforward), so the backup is made inside $pod." \
+      "A large registry can then exceed the memory limit of that node."
+    download "$1" in_node "$pod" muster backup save -
+  fi
 }
+
+# Runs a command of Muster on this machine, with the node and the credentials of a pod. In the pod, its JVM would count for the memory
+# limit of the node. usage: through_port POD ARGUMENT...
+through_port() (
+  pod=$1 options=()
+  files=$(mktemp -d)
+  trap 'rm -rf -- "$files"; [[ -z ${forwarder:-} ]] || kill "$forwarder" 2>/dev/null || true' EXIT
+  for file in cacert:CACERT cert:CERT key:KEY token-file:TOKEN_FILE; do
+    # shellcheck disable=SC2016 # These are variables of the pod.
+    in_node "$pod" bash -c '[[ -z ${!0} ]] || cat -- "${!0}"' "MUSTER_${file#*:}" >"$files/${file%:*}"
+    [[ ! -s $files/${file%:*} ]] || options+=("--${file%:*}=${file%:*}")
+  done
+  # shellcheck disable=SC2016
+  token=$(in_node "$pod" bash -c 'echo "$MUSTER_TOKEN"')
+  "${kubectl[@]}" port-forward "pod/$pod" :7440 --address 127.0.0.1 >"$files/forwarded" &
+  forwarder=$!
+  await "a forwarded port to $pod" has_forwarded "$files/forwarded" "$forwarder"
+  [[ $(<"$files/forwarded") =~ 127\.0\.0\.1:([0-9]+) ]] || fail $not_healthy "kubectl has not forwarded a port to $pod"
+  # The certificate of the node is checked against the name of the pod. The JVM resolves no other name.
+  echo "127.0.0.1 $pod.$name" >"$files/hosts"
+  options+=("--endpoints=$pod.$name:${BASH_REMATCH[1]}")
+  java_options="${MUSTER_JAVA_OPTS:-} -Djdk.net.hosts.file=hosts"
+  # The settings of this machine can belong to another cluster.
+  unset "${!MUSTER_@}"
+  [[ -z $token ]] || export MUSTER_TOKEN=$token
+  (cd -- "$files" && MUSTER_JAVA_OPTS=$java_options exec "$launcher" "${@:2}" "${options[@]}")
+)
+
+# usage: has_forwarded OUTPUT PID
+has_forwarded() { [[ -s $1 ]] || ! kill -0 "$2"; }
 
 recover() {
   require_pod "$1"
   [[ ! -e $2 ]] || fail $invalid "$2 exists already (expected: a new name)"
   sort_pods
   [[ -z $ready ]] || fail $refused "${ready%% *} is ready, so the cluster serves; use 'pods.sh save'"
+  require_hosts "$1"
   hold_one "$1"
-  kube delete "pod/$1" --ignore-not-found --timeout "${patience}s" >/dev/null
-  await_held "$1"
+  stop_nodes "$1"
   download "$2" in_held "$1" muster recover - --data $data ${flag:+"$flag"}
 }
 
@@ -228,6 +299,7 @@ rejoin() {
   require_pod "$1"
   sort_pods
   [[ $unready == "$1 " ]] || fail $refused "not ready: ${unready:-none }(expected: only $1)"
+  require_hosts "$1"
   hold_one "$1"
   evict "$1"
   await_held "$1"
@@ -251,15 +323,24 @@ mv restoring/* .; rmdir restoring; sync'
 
 restore() {
   local pod
-  [[ ! -d $1 ]] || fail $invalid "$1 is a folder (expected: the file of a backup)"
+  [[ ! -d $1 ]] || fail $invalid "$1 is a directory (expected: the file of a backup)"
   "$launcher" backup verify "$1"
   sort_pods
   [[ -z $ready || $flag == --yes ]] || fail $refused "${ready%% *} is ready, so the cluster serves; with --yes, it is" \
     "replaced and loses all changes since the backup"
+  require_hosts "${pods[@]}"
+  local serving others
+  read -ra serving <<<"$ready"
+  read -ra others <<<"$unready"
+  # A pod that is not ready may lack a host or a volume. That has to show while the others still serve.
+  if [[ -n $ready && -n $unready ]]; then
+    trap 'release; say "no ready node was stopped"' EXIT
+    hold_manifest "${others[@]/%/=held}" | kube apply --filename - >/dev/null
+    stop_nodes "${others[@]}"
+  fi
   hold_manifest "${pods[@]/%/=held}" | kube apply --filename - >/dev/null
   trap 'say "the nodes stay stopped; repeat the restore, or start them on their former data with: pods.sh release"' EXIT
-  kube delete pod "${pods[@]}" --ignore-not-found --timeout "${patience}s" >/dev/null
-  for pod in "${pods[@]}"; do await_held "$pod"; done
+  if [[ -n $ready ]]; then stop_nodes "${serving[@]}"; else stop_nodes "${pods[@]}"; fi
   for pod in "${pods[@]}"; do
     kube exec --stdin "$pod" --container hold -- bash -ec "$prepare" $data <"$1"
   done

@@ -129,9 +129,20 @@ spec:
                 matchLabels:
                   app.kubernetes.io/name: muster
       initContainers:
-        # Keeps the node from starting while pods.sh works on its volume. Otherwise it ends at once.
+        # Copies the settings, because the kubelet would bring a wrong change also to the pods that are not replaced.
+        # Then keeps the node from starting while pods.sh works on its volume.
         - name: hold
-          command: [bash, -c, 'trap "exit 1" TERM; while [[ -e /run/hold/$MUSTER_NODE ]]; do sleep 1; done']
+          command:
+            - bash
+            - -c
+            - |
+              trap "exit 1" TERM
+              set -e
+              if [[ ! -s /run/settings/muster.yaml ]]; then
+                cat /etc/muster/muster.yaml >/run/settings/new
+                mv /run/settings/new /run/settings/muster.yaml
+              fi
+              while [[ -e /run/hold/$MUSTER_NODE ]]; do sleep 1; done
           image: muster:0.7.0
           imagePullPolicy: IfNotPresent
           env:
@@ -139,7 +150,7 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: POD_NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
-            - {name: MUSTER_CONFIG, value: /etc/muster/muster.yaml}
+            - {name: MUSTER_CONFIG, value: /run/settings/muster.yaml}
             - name: MUSTER_PEERS
               value: muster-0=muster-0.muster.$(POD_NAMESPACE).svc:7440,muster-1=muster-1.muster.$(POD_NAMESPACE).svc:7440,muster-2=muster-2.muster.$(POD_NAMESPACE).svc:7440
             # For the commands of "kubectl exec".
@@ -161,6 +172,7 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/muster}
             - {name: settings, mountPath: /etc/muster, readOnly: true}
+            - {name: kept-settings, mountPath: /run/settings}
             - {name: hold, mountPath: /run/hold, readOnly: true}
             - {name: tmp, mountPath: /tmp}
       containers:
@@ -172,7 +184,7 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: POD_NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
-            - {name: MUSTER_CONFIG, value: /etc/muster/muster.yaml}
+            - {name: MUSTER_CONFIG, value: /run/settings/muster.yaml}
             - name: MUSTER_PEERS
               value: muster-0=muster-0.muster.$(POD_NAMESPACE).svc:7440,muster-1=muster-1.muster.$(POD_NAMESPACE).svc:7440,muster-2=muster-2.muster.$(POD_NAMESPACE).svc:7440
             # For the commands of "kubectl exec".
@@ -194,6 +206,7 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/muster}
             - {name: settings, mountPath: /etc/muster, readOnly: true}
+            - {name: kept-settings, mountPath: /run/settings}
             - {name: hold, mountPath: /run/hold, readOnly: true}
             - {name: tmp, mountPath: /tmp}
           ports:
@@ -230,6 +243,8 @@ spec:
                     - {key: ca.crt, path: operator/ca.crt}
                     - {key: tls.crt, path: operator/tls.crt}
                     - {key: tls.key, path: operator/tls.key}
+        - name: kept-settings
+          emptyDir: {}
         - name: hold
           configMap: {name: muster-hold, optional: true}
         - name: tmp

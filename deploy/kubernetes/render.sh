@@ -9,7 +9,9 @@ folder=${1:-$here}
 render() {
   local file=$1 description=$2 text
   shift 2
-  text=$(helm template muster "$here/chart" --namespace default --set backup.enabled=true "${@/#/--show-only=templates/}")
+  # The heap has to follow a limit that users patch into the manifests, so they cannot have the fixed heap of the limit "auto".
+  text=$(helm template muster "$here/chart" --namespace default --set backup.enabled=true,resources.limits.memory=512Mi \
+    "${@/#/--show-only=templates/}")
   {
     echo "# $description"
     echo '# Rendered from the chart. docs/operating/kubernetes.md describes how to use this file.'

@@ -65,10 +65,11 @@ persistence:
   # Default: the default class.
   storageClass: ""
 
-# The heap of a node is half of the memory limit.
+# The heap of a node is half of the memory limit that you set. With "auto", the heap is 256 MiB and the limit 1Gi, which leaves room
+# for a command beside the node.
 resources:
   requests: {cpu: 200m, memory: 512Mi}
-  limits: {memory: 512Mi}
+  limits: {memory: auto}
 
 # OpenShift assigns the ids of user and group. If this is true, runAsUser, runAsGroup and fsGroup are left out.
 # "auto" asks the cluster.

@@ -154,6 +154,14 @@ securityContext: {{- toYaml $security | nindent 2 }}
 
 {{/* What the container of a node and the one that holds it have in common. */}}
 {{- define "muster.nodeContainer" -}}
+{{- $resources := .Values.resources }}
+{{- $needsHeap := eq (toString (($resources).limits).memory) "auto" }}
+{{- if $needsHeap }}
+{{- $resources = mergeOverwrite (deepCopy $resources) (dict "limits" (dict "memory" "1Gi")) }}
+{{- end }}
+{{- range .Values.extraEnv }}
+{{- $needsHeap = and $needsHeap (ne (toString .name) "MUSTER_HEAP") }}
+{{- end -}}
 image: {{ include "muster.image" . }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 env:
@@ -161,7 +169,10 @@ env:
     valueFrom: {fieldRef: {fieldPath: metadata.name}}
   - name: POD_NAMESPACE
     valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
-  - {name: MUSTER_CONFIG, value: /etc/muster/muster.yaml}
+  - {name: MUSTER_CONFIG, value: /run/settings/muster.yaml}
+  {{- if $needsHeap }}
+  - {name: MUSTER_HEAP, value: 256m}
+  {{- end }}
   - name: MUSTER_PEERS
     value: {{ include "muster.peers" . }}
   {{- if .Values.tls.enabled }}
@@ -171,11 +182,12 @@ env:
   {{- with .Values.extraEnv }}
   {{- toYaml . | nindent 2 }}
   {{- end }}
-resources: {{- toYaml .Values.resources | nindent 2 }}
+resources: {{- toYaml $resources | nindent 2 }}
 securityContext: {{- toYaml .Values.securityContext | nindent 2 }}
 volumeMounts:
   - {name: data, mountPath: /var/lib/muster}
   - {name: settings, mountPath: /etc/muster, readOnly: true}
+  - {name: kept-settings, mountPath: /run/settings}
   - {name: hold, mountPath: /run/hold, readOnly: true}
   - {name: tmp, mountPath: /tmp}
 {{- end }}

@@ -1,5 +1,11 @@
 {{- if and .Values.tls.enabled .Values.tls.certManager.enabled }}
 {{- $name := include "muster.name" . }}
+{{- /* Without a cluster, as in "helm template", the lookup finds nothing. */}}
+{{- if not (.Capabilities.APIVersions.Has "cert-manager.io/v1") }}
+{{- if lookup "v1" "ConfigMap" .Release.Namespace "kube-root-ca.crt" }}
+{{- fail "tls.certManager.enabled: true, but this cluster has no cert-manager; install it, or set the value to false and create the secrets of docs/reference/kubernetes.md#certificates" }}
+{{- end }}
+{{- end }}
 {{- if not .Values.tls.certManager.issuerRef }}
 apiVersion: cert-manager.io/v1
 kind: Issuer

@@ -64,6 +64,30 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: {app.kubernetes.io/name: {{ $name }}}
+      {{- if .Values.tls.enabled }}
+      initContainers:
+        # Without its role a mirror exits with 4, and Kubernetes would restart it with growing pauses.
+        - name: await-role
+          image: {{ include "muster.image" . }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          command:
+            - bash
+            - -c
+            - |
+              trap "exit 1" TERM
+              until muster services get mirror.lease --namespace muster >/dev/null || (($? != 4)); do sleep 10 & wait; done
+          env:
+            - {name: MUSTER_ENDPOINTS, value: "{{ include "muster.name" . }}:7440"}
+            {{- include "muster.credentials" "/etc/muster/mirror" | nindent 12 }}
+            {{- with $mirror.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+          resources: {{- toYaml $mirror.resources | nindent 12 }}
+          securityContext: {{- toYaml .Values.securityContext | nindent 12 }}
+          volumeMounts:
+            - {name: tmp, mountPath: /tmp}
+            - {name: settings, mountPath: /etc/muster, readOnly: true}
+      {{- end }}
       containers:
         - name: mirror
           image: {{ include "muster.image" . }}

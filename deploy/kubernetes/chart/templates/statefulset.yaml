@@ -62,9 +62,20 @@ spec:
                   matchLabels: {{- include "muster.selector" . | nindent 20 }}
         {{- end }}
       initContainers:
-        # Keeps the node from starting while pods.sh works on its volume. Otherwise it ends at once.
+        # Copies the settings, because the kubelet would bring a wrong change also to the pods that are not replaced.
+        # Then keeps the node from starting while pods.sh works on its volume.
         - name: hold
-          command: [bash, -c, 'trap "exit 1" TERM; while [[ -e /run/hold/$MUSTER_NODE ]]; do sleep 1; done']
+          command:
+            - bash
+            - -c
+            - |
+              trap "exit 1" TERM
+              set -e
+              if [[ ! -s /run/settings/muster.yaml ]]; then
+                cat /etc/muster/muster.yaml >/run/settings/new
+                mv /run/settings/new /run/settings/muster.yaml
+              fi
+              while [[ -e /run/hold/$MUSTER_NODE ]]; do sleep 1; done
           {{- include "muster.nodeContainer" . | nindent 10 }}
       containers:
         - name: muster
@@ -95,6 +106,8 @@ spec:
               {{- include "muster.secretSource" (list (include "muster.nodeSecret" .) "tls") | nindent 14 }}
               {{- include "muster.secretSource" (list (include "muster.operatorSecret" .) "operator") | nindent 14 }}
               {{- end }}
+        - name: kept-settings
+          emptyDir: {}
         - name: hold
           configMap: {name: {{ $name }}-hold, optional: true}
         - name: tmp

@@ -11,7 +11,7 @@ set -euo pipefail
 umask 022
 distribution=$1 version=$2 java=$3 time=$4 archive=$5
 
-packages=(base-files bash-static busybox-static libc6 libgcc-s1 libstdc++6 zlib1g)
+packages=(base-files bash-static busybox-static libc-bin libc6 libgcc-s1 libstdc++6 zlib1g)
 # What the programs use, as jdeps reports it, the algorithms for TLS, and the commands that show the state of a JVM.
 modules=java.base,java.management,java.naming,java.net.http,java.sql,jdk.crypto.ec,jdk.httpserver,jdk.jcmd,jdk.jfr
 modules+=,jdk.management,jdk.net,jdk.unsupported,jdk.zipfs
@@ -59,6 +59,9 @@ unpack() {
     cp -L "$library" "$system/lib/${library##*/}"
   done
   for library in "$system"/lib/ld-linux*; do ln -s "../lib/${library##*/}" "$system/lib64/"; done
+  # Without this locale, the JVM decodes arguments and file names as ASCII.
+  mkdir -p "$system/usr/lib/locale"
+  cp -RL "$work/unpacked/usr/lib/locale/C.utf8" "$system/usr/lib/locale"
   cp "$work/unpacked/usr/lib/os-release" "$system/etc/os-release"
 }
 

@@ -2,9 +2,12 @@
 # SPDX-License-Identifier: Apache-2.0
 # The control plane of Kubernetes on loopback, without a scheduler and kubelets. Keeps its files in the current folder, and
 # uses three ports. Ends when its standard input ends. The lines "kill" and "start" there do that to the API server.
+# In a private network, ADDRESS replaces loopback, and API_OPTIONS has further options of the API server.
 # usage: control-plane.sh PORT TOKEN [OPTION OF THE CONTROLLER MANAGER...]
 set -euo pipefail
 port=$1 token=$2 store=http://127.0.0.1:$(($1 + 1)) peer=http://127.0.0.1:$(($1 + 2))
+address=${ADDRESS:-127.0.0.1}
+read -ra api_options <<<"${API_OPTIONS:-}"
 trap 'kill -9 $(jobs -p); wait' EXIT
 
 openssl genrsa -out account.key 2048
@@ -13,7 +16,7 @@ export KUBECONFIG=$PWD/kubeconfig
 cat >"$KUBECONFIG" <<END
 apiVersion: v1
 kind: Config
-clusters: [{name: test, cluster: {server: "https://127.0.0.1:$port", certificate-authority: $PWD/certs/apiserver.crt}}]
+clusters: [{name: test, cluster: {server: "https://$address:$port", certificate-authority: $PWD/certs/apiserver.crt}}]
 users: [{name: test, user: {token: "$token"}}]
 contexts: [{name: test, context: {cluster: test, user: test}}]
 current-context: test
@@ -22,10 +25,11 @@ END
 etcd --data-dir etcd --listen-client-urls "$store" --advertise-client-urls "$store" --listen-peer-urls "$peer" \
   --initial-advertise-peer-urls "$peer" --initial-cluster "default=$peer" >etcd.log 2>&1 &
 start_server() {
-  kube-apiserver --etcd-servers "$store" --bind-address 127.0.0.1 --advertise-address 127.0.0.1 --secure-port "$port" \
+  kube-apiserver --etcd-servers "$store" --bind-address "$address" --advertise-address "$address" --secure-port "$port" \
     --cert-dir certs --endpoint-reconciler-type none --service-cluster-ip-range 198.51.100.0/24,2001:db8:1::/112 \
     --token-auth-file tokens.csv --authorization-mode RBAC --service-account-issuer https://127.0.0.1 \
-    --service-account-key-file account.key --service-account-signing-key-file account.key >>apiserver.log 2>&1 &
+    --service-account-key-file account.key --service-account-signing-key-file account.key "${api_options[@]}" \
+    >>apiserver.log 2>&1 &
   server=$! SECONDS=0
   until kubectl get --raw /readyz --cache-dir cache >/dev/null 2>&1; do
     if ! kill -0 "$server" || ((SECONDS > 180)); then

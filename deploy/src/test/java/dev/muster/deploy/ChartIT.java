@@ -183,6 +183,34 @@ final class ChartIT {
     }
 
     @Test
+    void onlyTheDefaultLimitHasAFixedHeap() throws Exception {
+        String limit = POD + "containers/0/resources/limits/memory";
+        JsonObject byDefault = render("").get("StatefulSet/muster");
+        assertThat(text(byDefault, limit)).isEqualTo("1Gi");
+        assertThat(heaps(byDefault)).containsExactly("256m");
+
+        JsonObject limited = render("--set resources.limits.memory=1Gi").get("StatefulSet/muster");
+        assertThat(text(limited, limit)).isEqualTo("1Gi");
+        assertThat(heaps(limited)).isEmpty();
+        JsonObject unlimited = render("--set resources.limits=null").get("StatefulSet/muster");
+        assertThat(text(unlimited, limit)).isEmpty();
+        assertThat(heaps(unlimited)).isEmpty();
+        assertThat(heaps(render("--set 'extraEnv[0].name=MUSTER_HEAP,extraEnv[0].value=300m'")
+                        .get("StatefulSet/muster")))
+                .containsExactly("300m");
+        assertThat(heaps(Manifests.read(SOURCES.resolve("muster.yaml")).get("StatefulSet/muster")))
+                .as("the manifests, whose limit users can patch")
+                .isEmpty();
+    }
+
+    private static List<String> heaps(JsonObject nodes) {
+        return Manifests.items(nodes, POD + "containers/0/env").stream()
+                .filter(variable -> text(variable, "name").equals("MUSTER_HEAP"))
+                .map(variable -> text(variable, "value"))
+                .toList();
+    }
+
+    @Test
     void openShiftAssignsTheIds() throws Exception {
         String openShift = "--set backup.enabled=true --api-versions security.openshift.io/v1";
         for (String set : List.of("StatefulSet/muster", "StatefulSet/muster-backup")) {

@@ -78,17 +78,6 @@ final class ControlPlane {
         return context;
     }
 
-    /** Returns the content of a file for KUBECONFIG, with this namespace as the current one. */
-    String kubeconfig(String namespace) throws IOException {
-        return Files.readString(folder.resolve("kubeconfig"))
-                .replace("user: test}", "user: test, namespace: " + namespace + "}");
-    }
-
-    /** Returns an object or a list below {@code /api/v1/namespaces/}, or the status that says that there is none. */
-    JsonElement get(String path) throws IOException, InterruptedException {
-        return send("GET", path, "");
-    }
-
     /** Sends a request for a path below {@code /api/v1/namespaces/}. It may concern an object that is gone. */
     JsonElement send(String method, String path, String json) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(

@@ -198,7 +198,7 @@ final class KubernetesIT {
         }
         rack.configure(backup.getParent());
         String[] hold = texts(nodes(), POD + "initContainers/0/command").stream()
-                .map(word -> word.replace("/run/hold", "/etc/muster"))
+                .map(word -> word.replaceAll("/run/(hold|settings)", "/etc/muster"))
                 .toArray(String[]::new);
         for (String pod : pods) {
             rack.startContainer(pod, hold);
@@ -294,7 +294,7 @@ final class KubernetesIT {
         return items(set, POD + "containers/0/env").stream()
                 .filter(variable -> !text(variable, "value").isEmpty())
                 .map(variable -> text(variable, "name") + "=" + text(variable, "value"))
-                .map(variable -> variable.replace("$(POD_NAMESPACE)", "reg"))
+                .map(variable -> variable.replace("$(POD_NAMESPACE)", "reg").replace("/run/settings", "/etc/muster"))
                 .toList();
     }
 }
