@@ -61,7 +61,7 @@ groups:
           summary: "The disk of {{ $labels.instance }} ({{ $labels.job }}) needs {{ $value | humanizeDuration }} for an fsync."
           description: >-
             Each write waits for the disks of a majority. Look for other programs that write to this disk, or move the data
-            folder to a faster one.
+            directory to a faster one.
 
       - alert: MusterNodeDegraded
         expr: muster_degraded == 1
@@ -112,7 +112,7 @@ groups:
           manual: docs/operating/troubleshooting.md#full-disks
           summary: "{{ $labels.instance }} ({{ $labels.job }}) has {{ $value | humanize1024 }}B of free disk space left."
           description: >-
-            Delete other files on the disk of the data folder, or enlarge it. Below the setting disk.reserve, the node refuses
+            Delete other files on the disk of the data directory, or enlarge it. Below the setting disk.reserve, the node refuses
             writes.
 
       # All nodes have the same data, so a cluster has one alert.
@@ -170,7 +170,7 @@ groups:
         annotations:
           manual: docs/operating/troubleshooting.md#doctor
           summary: "{{ $labels.instance }} ({{ $labels.job }}) cannot write snapshots, so its log grows."
-          description: The log of the node names the cause. Check the free space and the permissions of the data folder.
+          description: The log of the node names the cause. Check the free space and the permissions of the data directory.
 
       # Prometheus does not reach a node with an expired certificate.
       - alert: MusterCertificateExpires
@@ -223,10 +223,10 @@ groups:
           manual: docs/operating/backup.md#regular-backups
           summary: "{{ $labels.job }} has a problem with its regular backups."
           description: >-
-            'muster status' names the host, the folder and the problem, and when the last good backup was saved. Correct the cause:
+            'muster status' names the host, the directory and the problem, and when the last good backup was saved. Correct the cause:
             the next attempt follows within 10 minutes. Until then, no old backup is deleted.
 
-      # A folder is known for a week after its process has ended.
+      # A directory is known for a week after its process has ended.
       - alert: MusterBackupLost
         expr: >-
           max by (job) (sum by (job, instance) (muster_backups))
@@ -237,7 +237,7 @@ groups:
           manual: docs/operating/backup.md#regular-backups
           summary: "{{ $labels.job }} has lost a process that saves regular backups, {{ $value }} are left."
           description: >-
-            Nobody saves backups to a folder any more. 'muster events ls --namespace muster --service backup' names the host. On
+            Nobody saves backups to a directory any more. 'muster events ls --namespace muster --service backup' names the host. On
             its host, 'muster keeper ps' and 'muster keeper logs backup' show why. If the backups were moved or given up, silence this
             alert for a week.
 
@@ -249,8 +249,8 @@ groups:
           manual: docs/operating/standby.md#prepare
           summary: "{{ $labels.job }} has a followed backup that has ended or stays behind."
           description: >-
-            A standby site would lose all newer changes. 'muster status' names the host and the folder, and the command that forgets a
-            folder that was given up. On that host, 'muster keeper ps' and 'muster keeper logs' show the cause.
+            A standby site would lose all newer changes. 'muster status' names the host and the directory, and the command that forgets a
+            directory that was given up. On that host, 'muster keeper ps' and 'muster keeper logs' show the cause.
 
       # A keeper is known for a week after it was lost. One whose host is in maintenance is not missed until that ends.
       - alert: MusterKeeperLost

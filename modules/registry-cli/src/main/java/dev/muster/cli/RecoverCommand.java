@@ -12,7 +12,7 @@ import picocli.CommandLine.Unmatched;
 @Command(
         name = "recover",
         header = "Saves what is left on the disk of a stopped node; see 'muster recover --help'.",
-        customSynopsis = "muster recover FILE --data FOLDER [--up-to-damage]",
+        customSynopsis = "muster recover FILE --data DIRECTORY [--up-to-damage]",
         description = "The launcher bin/muster starts this program.")
 final class RecoverCommand implements Callable<Integer> {
     @Unmatched

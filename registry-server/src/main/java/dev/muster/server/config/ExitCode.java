@@ -15,13 +15,13 @@ public enum ExitCode {
     REFUSED(4, "the registry refused the request"),
     UNHEALTHY(5, "the cluster or the node is not healthy"),
     INTERNAL(70, "a defect of the server"),
-    DATA_IN_USE(73, "another process uses the data folder"),
+    DATA_IN_USE(73, "another process uses the data directory"),
     LOG_IO(74, "the log could not be written or read, or the disk is nearly full"),
     PORT_TAKEN(75, "the node cannot listen at its address"),
-    FOREIGN_CLUSTER(76, "the data folder or a peer belongs to another cluster"),
-    DATA_UNUSABLE(77, "the data folder is damaged; the node has to join again with an empty one"),
+    FOREIGN_CLUSTER(76, "the data directory or a peer belongs to another cluster"),
+    DATA_UNUSABLE(77, "the data directory is damaged; the node has to join again with an empty one"),
     FEATURE_LEVEL(78, "the cluster uses features that this version does not have"),
-    SET_ASIDE(79, "the data must not be used again; after a restart the node joins with an empty data folder");
+    SET_ASIDE(79, "the data must not be used again; after a restart the node joins with an empty data directory");
 
     private final int code;
     private final String meaning;

@@ -77,7 +77,7 @@ final class FleetGauges implements MultiCollector {
         }
         GaugeSnapshot.Builder instances = gauge(
                 "muster_fleet_instances",
-                "Instances by their state. The state lost counts the losses of the last day.");
+                "Instances by their state. The state lost counts the losses of the last day, and the last loss of each dead service.");
         for (InstanceState state : FleetLabels.STATES) {
             instances.dataPoint(point(
                     census,

@@ -65,7 +65,7 @@ public final class NodeMetrics {
         this.calls = new CallMetrics(factory);
         this.services = new ServiceMetrics(factory);
         this.memory = new MemoryMetrics(factory);
-        this.diskFree = factory.gauge("muster_disk_free_bytes", "Free space on the disk of the data folder.");
+        this.diskFree = factory.gauge("muster_disk_free_bytes", "Free space on the disk of the data directory.");
         this.diskReserve = factory.gauge("muster_disk_reserve_bytes", "Space to keep free there: disk.reserve.");
         this.differingMembers = factory.gauge(
                 "muster_state_differing_members",
@@ -75,7 +75,7 @@ public final class NodeMetrics {
                 "The newest backup that this node has sent contains all changes until this time. 0 after a start.");
         factory.gauge(
                 "muster_tls_certificate_expiry_timestamp_seconds",
-                "When the certificate of this node and the last trusted authority expire. 0 without TLS.",
+                "When the certificate of this node and the last trusted CA expire. 0 without TLS.",
                 series -> {
                     Map<String, Instant> expiry = certificates.get();
                     CERTIFICATE_USES.forEach(use -> series.call(
@@ -88,7 +88,7 @@ public final class NodeMetrics {
                 series -> series.call(keepers.getAsInt()));
         factory.gauge(
                 "muster_backups",
-                "Folders with regular backups that are listed, by the result of the last attempt.",
+                "Directories with regular backups that are listed, by the result of the last attempt.",
                 series -> {
                     BackupFolders.Regular counts =
                             BackupFolders.regular(state.get().catalog());
@@ -98,12 +98,12 @@ public final class NodeMetrics {
                 "state");
         factory.gauge(
                 "muster_backup_due_timestamp_seconds",
-                "When the next regular backup is or was due, in the folder where that is earliest. 0 without such backups.",
+                "When the next regular backup is or was due, in the directory where that is earliest. 0 without such backups.",
                 series -> series.call(
                         (double) BackupFolders.regular(state.get().catalog()).due()));
         factory.gauge(
                 "muster_followed_backups",
-                "Folders of followed backups, by whether they keep up, are behind, or have lost their process.",
+                "Directories of followed backups, by whether they keep up, are behind, or have lost their process.",
                 series -> {
                     BackupFolders.Followed counts =
                             BackupFolders.followed(state.get().catalog());

@@ -29,12 +29,12 @@ public final class Main {
     private static final int BUFFER_BYTES = 1 << 16;
 
     private static final String HELP = """
-            Usage: muster recover FILE --data FOLDER [--up-to-damage]
+            Usage: muster recover FILE --data DIRECTORY [--up-to-damage]
             Writes the data of a stopped node to a backup file, for 'muster backup restore'.
             Use it only after the loss of a majority of the disks. Otherwise use 'muster backup save'.
 
                   FILE             The backup file to write. Must not exist. Can be a pipe, or - for standard output.
-                  --data FOLDER    The data folder of the node. It is not changed.
+                  --data DIRECTORY The data directory of the node. It is not changed.
                   --up-to-damage   If the log is damaged, write the entries before the damage. Without this option,
                                    nothing is written then.
 
@@ -60,7 +60,7 @@ public final class Main {
         RecoverArguments parsed = RecoverArguments.parse(arguments);
         if (parsed == null) {
             err.println("muster: recover: " + String.join(" ", arguments)
-                    + " (expected: FILE --data FOLDER [--up-to-damage]; see 'muster recover --help')");
+                    + " (expected: FILE --data DIRECTORY [--up-to-damage]; see 'muster recover --help')");
             return ExitCode.INVALID;
         }
         try {

@@ -399,7 +399,7 @@ final class ServerConfigLoaderTest {
                                 + " [--node or MUSTER_NODE]",
                         "peers: n1=127.0.0.1:7440,n2 (expected: name=host:port of every first member, for instance"
                                 + " n1=10.0.0.1:7440, n2=10.0.0.2:7440; not n2) [--peers]",
-                        "data: missing (expected: the folder for all data of the node, for instance"
+                        "data: missing (expected: the directory for all data of the node, for instance"
                                 + " /var/lib/muster) [--data or MUSTER_DATA]",
                         "cluster: Blue Team (expected: lower-case letters, digits, '.', '_' and '-', up to 63, for"
                                 + " instance n1) [muster.yaml:4]",

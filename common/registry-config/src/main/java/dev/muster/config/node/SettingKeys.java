@@ -12,7 +12,7 @@ public final class SettingKeys {
     public static final SettingKey<String> NODE =
             SettingKey.of("node", "the name of this node, one of peers", "n1", SettingParsers::name);
     public static final SettingKey<Path> DATA =
-            SettingKey.of("data", "the folder for all data of the node", "/var/lib/muster", SettingParsers::folder);
+            SettingKey.of("data", "the directory for all data of the node", "/var/lib/muster", SettingParsers::folder);
     public static final SettingKey<List<ConfiguredMember>> PEERS = SettingKey.of(
             "peers",
             "the first members, including this node: name=host:port of the client port",
@@ -151,7 +151,7 @@ public final class SettingKeys {
             "log.segment", "maximum size of a log file", "4MiB", Values.size(64L << 10, 1L << 30));
     public static final SettingKey<Long> DISK_RESERVE = SettingKey.withDefault(
             "disk.reserve",
-            "free space on the disk of the data folder below which the node rejects writes",
+            "free space on the disk of the data directory below which the node rejects writes",
             "256MiB",
             Values.size(1L << 20, 1L << 40));
     public static final SettingKey<Duration> EVENTS_KEEP_AGE = SettingKey.withDefault(

@@ -59,7 +59,7 @@ public final class AccessCommand {
             header = "Gives a service a role, a principal and a certificate.",
             description = {
                 "The principal NAME gets the role service.NAME, which may read all services of the namespace. Writes "
-                        + "NAME.pem and NAME-key.pem to the folder of the certificate authority, unless they exist.",
+                        + "NAME.pem and NAME-key.pem to the directory of the CA, unless they exist.",
                 "A further call adds rights, and takes none away. Refuses the names of nodes, keepers, backups and "
                         + "operators.",
                 "Example: muster access admit orders --keyspace invoice --lock 'orders-*'"

@@ -30,7 +30,7 @@ final class AdmitOptions {
             description = "Lets it register instances of NAME. Not needed if a keeper lists the service.")
     private boolean registers;
 
-    @Option(names = "--dir", paramLabel = "FOLDER", defaultValue = "tls", description = TlsCommand.FOLDER)
+    @Option(names = "--dir", paramLabel = "DIRECTORY", defaultValue = "tls", description = TlsCommand.FOLDER)
     private Path folder = Path.of("tls");
 
     @Option(names = "--days", paramLabel = "DAYS", defaultValue = "365", description = TlsCommand.DAYS)

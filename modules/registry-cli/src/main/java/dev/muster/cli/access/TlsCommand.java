@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 /** {@code muster tls}: creates and renews the certificates of a cluster. Needs no running node. */
 @Command(name = "tls", header = "Creates and renews the certificates of the cluster.")
 public final class TlsCommand {
-    static final String FOLDER = "The folder of the certificate authority. Default: tls";
+    static final String FOLDER = "The directory of the CA. Default: tls";
     static final String DAYS = "How long the certificates are valid, 1 to 3650 days. Default: 365";
     private static final int MAX_DAYS = 3_650;
 
@@ -34,7 +34,7 @@ public final class TlsCommand {
 
     @Command(
             name = "init",
-            header = "Creates a certificate authority, and certificates for the nodes and an operator.",
+            header = "Creates a certificate authority (CA), and certificates for the nodes and an operator.",
             description = {
                 "Writes PEM files that only you can read. Copy ca.pem, NAME.pem and NAME-key.pem to the host of each "
                         + "node. Keep ca-key.pem in a safe place: whoever has it can become a node.",
@@ -47,7 +47,7 @@ public final class TlsCommand {
                             paramLabel = "NAME=HOST[+HOST],...",
                             description = "The nodes, each with the DNS names and IP addresses at which it is reached.")
                     String nodes,
-            @Option(names = "--dir", paramLabel = "FOLDER", defaultValue = "tls", description = FOLDER) Path folder,
+            @Option(names = "--dir", paramLabel = "DIRECTORY", defaultValue = "tls", description = FOLDER) Path folder,
             @Option(names = "--days", paramLabel = "DAYS", defaultValue = "365", description = DAYS) int days) {
         return change(
                 folder, days, (tls, now, validity) -> tls.create(CertificateOwners.ofNewCluster(nodes), now, validity));
@@ -63,31 +63,31 @@ public final class TlsCommand {
                             paramLabel = "NAME[=HOST[+HOST]]",
                             description = "NAME=HOST is a node, NAME alone a client.")
                     List<String> owners,
-            @Option(names = "--dir", paramLabel = "FOLDER", defaultValue = "tls", description = FOLDER) Path folder,
+            @Option(names = "--dir", paramLabel = "DIRECTORY", defaultValue = "tls", description = FOLDER) Path folder,
             @Option(names = "--days", paramLabel = "DAYS", defaultValue = "365", description = DAYS) int days) {
         return change(folder, days, (tls, now, validity) -> tls.add(CertificateOwners.parse(owners), now, validity));
     }
 
     @Command(
             name = "renew",
-            header = "Replaces all certificates that the authority has issued, and their keys.",
+            header = "Replaces all certificates that the CA has issued, and their keys.",
             description = {
-                "The certificate of the authority stays. Copy the new files over the old ones.",
-                "To replace the authority, too: run it with --authority, copy the new ca.pem to all nodes and clients, then "
+                "The certificate of the CA stays. Copy the new files over the old ones.",
+                "To replace the CA, too: run it with --authority, copy the new ca.pem to all nodes and clients, then "
                         + "the new certificates, run it with --drop-old, and copy ca.pem again. 'hosts.sh renew' does this."
             })
     int renew(
             @Option(
                             names = "--authority",
                             description =
-                                    "Create another authority that signs all certificates. Until --drop-old, ca.pem "
+                                    "Create another CA that signs all certificates. Until --drop-old, ca.pem "
                                             + "contains the former one, too.")
                     boolean authority,
             @Option(
                             names = "--drop-old",
-                            description = "Only remove authorities from ca.pem that --authority has replaced.")
+                            description = "Only remove CAs from ca.pem that --authority has replaced.")
                     boolean dropOld,
-            @Option(names = "--dir", paramLabel = "FOLDER", defaultValue = "tls", description = FOLDER) Path folder,
+            @Option(names = "--dir", paramLabel = "DIRECTORY", defaultValue = "tls", description = FOLDER) Path folder,
             @Option(names = "--days", paramLabel = "DAYS", defaultValue = "365", description = DAYS) int days) {
         if (authority && dropOld) {
             throw CliException.invalid("--authority and --drop-old", "one after the other");
@@ -98,8 +98,8 @@ public final class TlsCommand {
         return change(folder, days, authority ? TlsFolder::replaceAuthority : TlsFolder::renew);
     }
 
-    @Command(name = "show", header = "Lists the certificates in the folder and the days until they expire.")
-    int show(@Option(names = "--dir", paramLabel = "FOLDER", defaultValue = "tls", description = FOLDER) Path folder) {
+    @Command(name = "show", header = "Lists the certificates in the directory and the days until they expire.")
+    int show(@Option(names = "--dir", paramLabel = "DIRECTORY", defaultValue = "tls", description = FOLDER) Path folder) {
         return run(folder, tls -> {});
     }
 

@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
 /** {@code muster backup}: saves, follows, checks and restores backups of the whole registry. */
 @Command(name = "backup", addMethodSubcommands = false, header = "Saves, checks and restores the whole registry.")
 public final class BackupCommand {
-    private static final String FILE_HELP = "The backup: a file, or the folder of 'backup follow'.";
+    private static final String FILE_HELP = "The backup: a file, or the directory of 'backup follow'.";
 
     private static final Columns<Lag> LAG_COLUMNS = Columns.<Lag>none()
             .number("REVISION", lag -> Long.toUnsignedString(lag.durable()))
@@ -87,9 +87,9 @@ public final class BackupCommand {
             })
     int run(
             @Parameters(
-                            paramLabel = "FOLDER",
+                            paramLabel = "DIRECTORY",
                             description =
-                                    "An existing folder, on another disk than the nodes. Other files in it are left alone.")
+                                    "An existing directory, on another disk than the nodes. Other files in it are left alone.")
                     Path folder,
             @Mixin BackupOptions options) {
         BackupPlan plan = options.plan();
@@ -116,8 +116,8 @@ public final class BackupCommand {
             })
     int schedule(
             @Parameters(
-                            paramLabel = "FOLDER",
-                            description = "The folder for the backups, on another disk than the nodes.")
+                            paramLabel = "DIRECTORY",
+                            description = "The directory for the backups, on another disk than the nodes.")
                     Path folder,
             @Option(
                             names = "--out",
@@ -153,19 +153,19 @@ public final class BackupCommand {
 
     @Command(
             name = "follow",
-            header = "Continuously writes every change to a folder, until Ctrl-C.",
+            header = "Continuously writes every change to a directory, until Ctrl-C.",
             description = {
-                "Starts with a full backup, or continues after the newest revision in the folder. Any "
-                        + "node can serve it. Prints the newest durable revision in the folder, and how many "
-                        + "revisions the folder is behind.",
-                "'muster status' shows this, too, and warns after this command has ended. An event reports a folder that is behind for 30 s or "
+                "Starts with a full backup, or continues after the newest revision in the directory. Any "
+                        + "node can serve it. Prints the newest durable revision in the directory, and how many "
+                        + "revisions the directory is behind.",
+                "'muster status' shows this, too, and warns after this command has ended. An event reports a directory that is behind for 30 s or "
                         + "silent for 10 s.",
-                "verify, inspect and restore accept the folder in place of a file."
+                "verify, inspect and restore accept the directory in place of a file."
             })
     int follow(
             @Parameters(
-                            paramLabel = "FOLDER",
-                            description = "A folder that contains only this backup, on another host than the nodes.")
+                            paramLabel = "DIRECTORY",
+                            description = "A directory that contains only this backup, on another host than the nodes.")
                     Path target) {
         Output.Feed<Lag> feed = context.output().feed(LAG_COLUMNS, BackupCommand::json);
         boolean usesTls = context.settings().tls().isPresent();
@@ -203,7 +203,7 @@ public final class BackupCommand {
 
     @Command(
             name = "restore",
-            header = "Restores a backup into the empty data folder of a node of a new cluster.",
+            header = "Restores a backup into the empty data directory of a node of a new cluster.",
             description = {
                 "Run this for each node of the new cluster, with the same backup. Then start all nodes as " + "usual.",
                 "They form a new cluster with a new epoch. The sessions of the old cluster have ended. "
@@ -216,9 +216,9 @@ public final class BackupCommand {
             @Option(
                             names = "--data",
                             required = true,
-                            paramLabel = "FOLDER",
+                            paramLabel = "DIRECTORY",
                             description =
-                                    "The data folder of the node. It must be empty or absent, or that of a stopped node that waits for a backup.")
+                                    "The data directory of the node. It must be empty or absent, or that of a stopped node that waits for a backup.")
                     Path data) {
         BackupSummary restored = FileProblem.unchecked(() -> Restore.into(data, file));
         show(

@@ -68,7 +68,7 @@ public final class CheckerCommand implements Callable<Integer> {
     @Option(
             names = "--target-ca",
             paramLabel = "FILE",
-            description = "The authorities of targets with TLS, as PEM. Default: those of the JVM")
+            description = "The CAs of targets with TLS, as PEM. Default: those of the JVM")
     private @Nullable Path targetCa;
 
     public CheckerCommand(Context context) {

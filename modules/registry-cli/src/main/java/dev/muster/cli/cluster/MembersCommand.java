@@ -45,7 +45,7 @@ public final class MembersCommand {
             name = "add",
             header = "Adds a node to the cluster.",
             description = {
-                "Start the node before or after this command, with an empty data folder and a `peers` "
+                "Start the node before or after this command, with an empty data directory and a `peers` "
                         + "setting that contains the node and the members. The node receives the data of the "
                         + "cluster before it votes.",
                 "Refused if the running members would not be a majority afterwards. Can be interrupted "
@@ -82,7 +82,7 @@ public final class MembersCommand {
             name = "remove",
             header = "Removes a member, running or not, from the cluster.",
             description = "The process of the removed node stops. Rejected if the running members would not "
-                    + "be a majority afterwards. To add the node again, empty its data folder and use 'add'. "
+                    + "be a majority afterwards. To add the node again, empty its data directory and use 'add'. "
                     + "Can be repeated.")
     int remove(@Parameters(paramLabel = "NODE", description = "The member that leaves.") String node) {
         return change(client -> removeWithRetry(client, node), node + " is not a member");
@@ -116,21 +116,21 @@ public final class MembersCommand {
 
     @Command(
             name = "rejoin",
-            header = "Renames the data folder of a stopped node, so that the node joins again with an empty " + "one.",
+            header = "Renames the data directory of a stopped node, so that the node joins again with an empty " + "one.",
             description = {
                 "For a node that does not start because its data is damaged. Run this on the host of the "
                         + "node, then start the node: it joins under a new storage id and catches up. Refused "
                         + "unless a majority of the members serves without it.",
-                "Nothing is deleted. If the folder cannot be renamed, for example because it is a mount "
-                        + "point, the node moves its content to the subfolder 'quarantined' when it starts."
+                "Nothing is deleted. If the directory cannot be renamed, for example because it is a mount "
+                        + "point, the node moves its content to the subdirectory 'quarantined' when it starts."
             })
     int rejoin(
             @Parameters(paramLabel = "NODE", description = "The name of the node.") String node,
             @Option(
                             names = "--data",
                             required = true,
-                            paramLabel = "FOLDER",
-                            description = "The data folder of the node.")
+                            paramLabel = "DIRECTORY",
+                            description = "The data directory of the node.")
                     Path data) {
         return context.run(client -> {
             Path folder = data.toAbsolutePath().normalize();

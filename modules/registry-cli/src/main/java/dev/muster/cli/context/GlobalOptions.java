@@ -66,7 +66,7 @@ public final class GlobalOptions {
             names = "--cacert",
             scope = ScopeType.INHERIT,
             paramLabel = "FILE",
-            description = "Encrypts connections, and trusts the certificate authorities in this PEM file")
+            description = "Encrypts connections, and trusts the CAs in this PEM file")
     private @Nullable String authorities;
 
     @Option(

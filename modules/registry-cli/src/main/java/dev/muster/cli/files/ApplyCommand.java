@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "apply",
         header = "Registers and updates the instances that files declare.",
-        customSynopsis = "muster apply [OPTIONS] -f FILE|FOLDER|-",
+        customSynopsis = "muster apply [OPTIONS] -f FILE|DIRECTORY|-",
         description =
                 "Validates all files first, and writes only differences. Statuses stay as they are. If a run is interrupted, the next one completes it.")
 public final class ApplyCommand implements Callable<Integer> {
@@ -39,8 +39,8 @@ public final class ApplyCommand implements Callable<Integer> {
             names = {"-f", "--file"},
             required = true,
             arity = "1..*",
-            paramLabel = "FILE|FOLDER|-",
-            description = "A YAML file, a folder with such files, or - for standard input. Can be repeated.")
+            paramLabel = "FILE|DIRECTORY|-",
+            description = "A YAML file, a directory with such files, or - for standard input. Can be repeated.")
     private List<String> places = new ArrayList<>();
 
     @Option(
@@ -55,14 +55,14 @@ public final class ApplyCommand implements Callable<Integer> {
             names = "--yes",
             description =
                     "With --prune: allows removing more than half of an owner's instances, a check that fails, and a "
-                            + "whole service although an entry of a folder was skipped.")
+                            + "whole service although an entry of a directory was skipped.")
     private boolean yes;
 
     @Option(
             names = "--keep-services",
             description =
                     "With --prune: refuses to remove the last instance of a service, also with --yes."
-                            + " Needs --yes to remove all instances that are up, or any instance if an entry of a folder was skipped.")
+                            + " Needs --yes to remove all instances that are up, or any instance if an entry of a directory was skipped.")
     private boolean keepServices;
 
     @Option(

@@ -57,9 +57,9 @@ public final class KeeperCommand {
     @Option(
             names = "--data",
             scope = ScopeType.INHERIT,
-            paramLabel = "FOLDER",
+            paramLabel = "DIRECTORY",
             defaultValue = "${env:MUSTER_KEEPER_DATA:-" + DEFAULT_DATA + "}",
-            description = "The data folder of the keeper. Default: MUSTER_KEEPER_DATA, or " + DEFAULT_DATA)
+            description = "The data directory of the keeper. Default: MUSTER_KEEPER_DATA, or " + DEFAULT_DATA)
     private @Nullable Path data;
 
     public KeeperCommand(Context context) {
@@ -361,7 +361,7 @@ public final class KeeperCommand {
             @Parameters(
                             paramLabel = "ID|PATH",
                             description =
-                                    "The id of an incident, the folder of a bundle, or a file *.hprof or *.hprof.gz.")
+                                    "The id of an incident, the directory of a bundle, or a file *.hprof or *.hprof.gz.")
                     String source) {
         boolean isPath = source.contains("/")
                 || source.endsWith(".hprof")
@@ -486,7 +486,7 @@ public final class KeeperCommand {
     @Command(
             name = "validate",
             header = "Checks manifests before a keeper reads them.",
-            customSynopsis = "muster keeper validate [-w FORMAT] FILE|FOLDER")
+            customSynopsis = "muster keeper validate [-w FORMAT] FILE|DIRECTORY")
     static final class Validate implements Callable<Integer> {
         @Unmatched
         private final List<String> arguments = new ArrayList<>();

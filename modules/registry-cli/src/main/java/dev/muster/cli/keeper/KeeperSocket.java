@@ -92,7 +92,7 @@ final class KeeperSocket {
                     ExitCode.UNREACHABLE,
                     "no keeper answers at " + socket
                             + " (expected: a running keeper, and the --data of its 'keeper run'): " + e.getMessage()
-                            + "; if it has another folder, add --data FOLDER, or export MUSTER_KEEPER_DATA=FOLDER",
+                            + "; if it has another directory, add --data DIRECTORY, or export MUSTER_KEEPER_DATA=DIRECTORY",
                     e);
         } catch (JsonParseException | IllegalStateException e) {
             throw new CliException(ExitCode.ERROR, "the keeper at " + socket + " did not answer; see its log", e);

@@ -32,7 +32,7 @@ public final class StandbyCommand {
 
     @Command(
             name = "promote",
-            header = "Turns a followed backup into the file from which the standby site founds its cluster.",
+            header = "Turns a followed backup into the file from which the standby site bootstraps its cluster.",
             description = {
                 "Run this where 'muster backup follow' ran, after you have stopped it. Shows up to which revision the backup "
                         + "goes, and how far it was behind. Without --yes, the command changes nothing.",
@@ -40,11 +40,11 @@ public final class StandbyCommand {
                         + "that the backup knows. Only a refused connection or a timeout counts as no answer. "
                         + "A site that only this host cannot reach does not answer either, so "
                         + "make sure that its nodes are stopped or have the setting 'standby'.",
-                "Afterwards the folder cannot be continued. Follow the new cluster with a new one."
+                "Afterwards the directory cannot be continued. Follow the new cluster with a new one."
             })
     int promote(
-            @Parameters(paramLabel = "FOLDER", description = "The folder of 'muster backup follow'.") Path folder,
-            @Parameters(paramLabel = "FILE", description = "The new backup file, outside of the folder.") Path file,
+            @Parameters(paramLabel = "DIRECTORY", description = "The directory of 'muster backup follow'.") Path folder,
+            @Parameters(paramLabel = "FILE", description = "The new backup file, outside of the directory.") Path file,
             @Option(names = "--yes", description = "Confirms that the first site is lost.") boolean yes,
             @Option(
                             names = "--lost",
@@ -72,7 +72,7 @@ public final class StandbyCommand {
                 BackupSummary written = promotion.writeTo(file, Instant.now());
                 show(output, "wrote " + view.sentence(written), view, written);
                 output.printMessage("next: 'hosts.sh up HOST... --restore " + file + "', or 'muster backup restore "
-                        + file + " --data FOLDER' on each node of the standby site, and start them");
+                        + file + " --data DIRECTORY' on each node of the standby site, and start them");
             } else {
                 show(output, "would write " + view.sentence(backup), view, backup);
                 output.printMessage(
