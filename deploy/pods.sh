@@ -25,6 +25,7 @@ Operates a cluster of the chart or the manifests. No command deletes a volume.
   --wait SECONDS       The longest wait for each step. Default: 300
 
 Exit codes: 0 done, 3 wrong arguments, 4 refused, 5 the cluster is not healthy, 7 the backup is damaged.
+A failure of kubectl or muster gives the exit code of that program.
 END
 }
 
@@ -91,7 +92,10 @@ sort_pods() {
 
 is_ready() { sort_pods && [[ " $ready" == *" $1 "* ]]; }
 
-all_are_ready() { sort_pods && [[ -z $unready ]]; }
+all_are_ready() {
+  sort_pods || return
+  [[ -z $unready ]] || { echo "not ready: ${unready% }; if a host is lost, see $lost_host" && return 1; }
+}
 
 # A pod ends only when its kubelet confirms that, so a repair could not replace a pod on a lost host. Kubernetes notices the loss after
 # a minute, and tells only users who may read nodes. So ready pods are also asked. usage: require_hosts POD...
@@ -204,6 +208,7 @@ restart() {
   [[ $budget == 1 ]] || fail $refused "there is no PodDisruptionBudget $name with maxUnavailable 1; apply it again"
   await "the controller of the StatefulSet" is_observed
   wanted=$(field "statefulset/$name" .status.updateRevision)
+  replace_refusing_pods
   sort_pods
   # First the pods that are down, because the change may repair them.
   for pod in $unready $ready; do
@@ -221,65 +226,106 @@ replace() {
     await "a healthy cluster before $1 is stopped" in_node "$1" muster upgrade plan
   fi
   evict "$1"
+  await_start "$1"
+}
+
+# Their nodes do not run, and keep their settings. With two of them, the disruption budget would permit no eviction.
+replace_refusing_pods() {
+  local pod refusing=()
+  sort_pods
+  for pod in $unready; do
+    if has_refused_settings "$pod"; then refusing+=("$pod"); fi
+  done
+  ((${#refusing[@]} > 0)) || return 0
+  say "replacing ${refusing[*]}, whose settings were refused"
+  kube delete pod "${refusing[@]}" --ignore-not-found --timeout "${patience}s" >/dev/null
+  for pod in "${refusing[@]}"; do await_start "$pod"; done
+}
+
+await_start() {
   trap 'say "if the change is the cause, undo it now, and run this command again: until then each new pod gets the change"' EXIT
   await "$1 to be ready; see 'kubectl logs $1'" is_decided "$1"
-  is_ready "$1" || fail $not_healthy "$1 refuses its settings:"$'\n'"$(kube logs "$1" --container muster --tail 20 2>&1)"
+  is_ready "$1" || fail $not_healthy "$1 refuses its settings:"$'\n'"$(last_output "$1")"
   trap - EXIT
 }
 
-# Whether a pod is ready, or its node has exited because of its settings.
-is_decided() { is_ready "$1" || [[ " $(field "pod/$1" '.status.containerStatuses[*]..exitCode') " == *" $invalid "* ]]; }
+# What the node of a pod has printed before its last exit. Its log is empty just after a restart.
+last_output() {
+  local output
+  output=$(field "pod/$1" '.status.containerStatuses[0].state.terminated.message')
+  [[ -n $output ]] || output=$(field "pod/$1" '.status.containerStatuses[0].lastState.terminated.message')
+  echo "${output:-kubectl logs $1 says why}"
+}
+
+has_refused_settings() { [[ " $(field "pod/$1" '.status.containerStatuses[*]..exitCode') " == *" $invalid "* ]]; }
+
+is_decided() { is_ready "$1" || has_refused_settings "$1"; }
+
+require_target() {
+  [[ ! -d $1 ]] || fail $invalid "$1 is a directory (expected: the name of a file)"
+  [[ -d $(dirname -- "$1") ]] || fail $invalid "$1: there is no such directory (expected: a file in an existing one)"
+}
 
 # Writes the output of a command to a file, if it is a whole backup. "kubectl exec" can lose the end of the output and
 # succeed. usage: download FILE COMMAND...
 download() {
   draft=$1.$$.new
-  "${@:2}" >"$draft"
-  "$launcher" backup verify "$draft" >/dev/null
-  mv -- "$draft" "$1"
-  say "saved and verified $1"
+  "${@:2}" >"$draft" && "$launcher" backup verify "$draft" >/dev/null && mv -- "$draft" "$1" && say "saved and verified $1"
 }
 
 save() {
+  local pod code method=save_through_port
+  require_target "$1"
   sort_pods
   [[ -n $ready ]] || fail $not_healthy "no pod is ready; start the nodes, or see 'pods.sh recover' if volumes are lost"
-  trap 'rm -f -- "${draft:-}"' EXIT
-  local pod=${ready%% *}
-  if kube auth can-i create "pods/$pod" --subresource portforward --quiet 2>/dev/null; then
-    download "$1" through_port "$pod" backup save -
-  else
-    say "warning: you may not forward ports (pods/portforward), so the backup is made inside $pod." \
+  if ! kube auth can-i create "pods/${ready%% *}" --subresource portforward --quiet 2>/dev/null; then
+    say "warning: you may not forward ports (pods/portforward), so the backup is made inside a pod." \
       "A large registry can then exceed the memory limit of that node."
-    download "$1" in_node "$pod" muster backup save -
+    method=save_in_pod
   fi
+  files=$(mktemp -d)
+  trap 'end_jobs; rm -rf -- "$files" "${draft:-}"' EXIT
+  # Kubernetes takes a pod for ready until a minute after the loss of its host.
+  for pod in $ready; do
+    download "$1" $method "$pod" && return
+    code=$?
+    end_jobs
+    say "$pod has given no backup"
+  done
+  exit "$code"
 }
 
-# Runs a command of Muster on this machine, with the node and the credentials of a pod. In the pod, its JVM would count for the memory
-# limit of the node. usage: through_port POD ARGUMENT...
-through_port() (
-  pod=$1 options=()
-  files=$(mktemp -d)
-  trap 'rm -rf -- "$files"; [[ -z ${forwarder:-} ]] || kill "$forwarder" 2>/dev/null || true' EXIT
+end_jobs() { for job in $(jobs -p); do kill "$job" 2>/dev/null || true; done; }
+
+save_in_pod() { in_node "$1" muster backup save -; }
+
+# Runs the command on this machine, with the node and the credentials of a pod. In the pod, its JVM would count for the memory limit
+# of the node.
+save_through_port() {
+  local file token options=()
   for file in cacert:CACERT cert:CERT key:KEY token-file:TOKEN_FILE; do
     # shellcheck disable=SC2016 # These are variables of the pod.
-    in_node "$pod" bash -c '[[ -z ${!0} ]] || cat -- "${!0}"' "MUSTER_${file#*:}" >"$files/${file%:*}"
+    in_node "$1" bash -c '[[ -z ${!0} ]] || cat -- "${!0}"' "MUSTER_${file#*:}" >"$files/${file%:*}" || return
     [[ ! -s $files/${file%:*} ]] || options+=("--${file%:*}=${file%:*}")
   done
   # shellcheck disable=SC2016
-  token=$(in_node "$pod" bash -c 'echo "$MUSTER_TOKEN"')
-  "${kubectl[@]}" port-forward "pod/$pod" :7440 --address 127.0.0.1 >"$files/forwarded" &
-  forwarder=$!
-  await "a forwarded port to $pod" has_forwarded "$files/forwarded" "$forwarder"
-  [[ $(<"$files/forwarded") =~ 127\.0\.0\.1:([0-9]+) ]] || fail $not_healthy "kubectl has not forwarded a port to $pod"
+  token=$(in_node "$1" bash -c 'echo "$MUSTER_TOKEN"') || return
+  "${kubectl[@]}" port-forward "pod/$1" :7440 --address 127.0.0.1 >"$files/$1.port" &
+  await "a forwarded port to $1" has_forwarded "$files/$1.port" $!
+  [[ $(<"$files/$1.port") =~ 127\.0\.0\.1:([0-9]+) ]] || return $not_healthy
   # The certificate of the node is checked against the name of the pod. The JVM resolves no other name.
-  echo "127.0.0.1 $pod.$name" >"$files/hosts"
-  options+=("--endpoints=$pod.$name:${BASH_REMATCH[1]}")
-  java_options="${MUSTER_JAVA_OPTS:-} -Djdk.net.hosts.file=hosts"
-  # The settings of this machine can belong to another cluster.
-  unset "${!MUSTER_@}"
-  [[ -z $token ]] || export MUSTER_TOKEN=$token
-  (cd -- "$files" && MUSTER_JAVA_OPTS=$java_options exec "$launcher" "${@:2}" "${options[@]}")
-)
+  echo "127.0.0.1 $1.$name" >"$files/hosts"
+  options+=("--endpoints=$1.$name:${BASH_REMATCH[1]}")
+  # A job, so that it ends with this script.
+  (
+    java_options="${MUSTER_JAVA_OPTS:-} -Djdk.net.hosts.file=hosts"
+    # The settings of this machine can belong to another cluster.
+    unset "${!MUSTER_@}"
+    [[ -z $token ]] || export MUSTER_TOKEN=$token
+    cd -- "$files" && MUSTER_JAVA_OPTS=$java_options exec "$launcher" backup save - "${options[@]}"
+  ) &
+  wait $!
+}
 
 # usage: has_forwarded OUTPUT PID
 has_forwarded() { [[ -s $1 ]] || ! kill -0 "$2"; }
@@ -287,6 +333,7 @@ has_forwarded() { [[ -s $1 ]] || ! kill -0 "$2"; }
 recover() {
   require_pod "$1"
   [[ ! -e $2 ]] || fail $invalid "$2 exists already (expected: a new name)"
+  require_target "$2"
   sort_pods
   [[ -z $ready ]] || fail $refused "${ready%% *} is ready, so the cluster serves; use 'pods.sh save'"
   require_hosts "$1"

@@ -209,6 +209,7 @@ spec:
             - {name: kept-settings, mountPath: /run/settings}
             - {name: hold, mountPath: /run/hold, readOnly: true}
             - {name: tmp, mountPath: /tmp}
+          terminationMessagePolicy: FallbackToLogsOnError
           ports:
             - {name: grpc, containerPort: 7440}
             - {name: raft, containerPort: 7441}

@@ -80,6 +80,7 @@ spec:
       containers:
         - name: muster
           {{- include "muster.nodeContainer" . | nindent 10 }}
+          terminationMessagePolicy: FallbackToLogsOnError
           ports:
             - {name: grpc, containerPort: 7440}
             - {name: raft, containerPort: 7441}

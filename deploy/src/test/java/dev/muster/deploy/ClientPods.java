@@ -57,7 +57,10 @@ final class ClientPods {
         awaitWrites();
         List<String> lines = lines("caller");
         assertThat(lines).noneMatch(line -> line.startsWith("lost"));
-        assertThat(lines.stream().filter(line -> line.startsWith("view")).dropWhile("view []"::equals).distinct())
+        assertThat(lines.stream()
+                        .filter(line -> line.startsWith("view"))
+                        .dropWhile("view []"::equals)
+                        .distinct())
                 .hasSize(1);
     }
 

@@ -20,9 +20,11 @@ final class KubeletIT extends UnderKubelets {
     void chartIsInstalledSurvivesTheLeadersHostAndIsSaved() throws Exception {
         namespace.install(manual("Install", 0));
         assertThat(namespace.succeeds(manual("Verify", 0))).contains("3 of 3 members serve");
-        assertThat(namespace.succeeds("kubectl exec muster-0 -c muster -- cat /proc/1/cmdline")).contains("-Xmx256m");
+        assertThat(namespace.succeeds("kubectl exec muster-0 -c muster -- cat /proc/1/cmdline"))
+                .contains("-Xmx256m");
         namespace.muster("services register orders/swiss --endpoint grpc://10.0.0.6:8080 --zone zürich");
-        assertThat(namespace.muster("services get orders --endpoints muster-client:7440")).contains("zürich");
+        assertThat(namespace.muster("services get orders --endpoints muster-client:7440"))
+                .contains("zürich");
 
         String leader = leader();
         List<String> others = PODS.stream().filter(pod -> !pod.equals(leader)).toList();
@@ -37,14 +39,21 @@ final class KubeletIT extends UnderKubelets {
         clients.assertNoCallFailed();
 
         int calls = namespace.kubectlCalls().size();
-        namespace.succeeds(backupManual("Backups", 0));
+        namespace.fails(3, "pods.sh save kubernetes");
+        // The script asks this pod first, and Kubernetes still takes it for ready.
+        namespace.signal("muster-2", "STOP");
+        assertThat(namespace.succeeds(backupManual("Backups", 0))).contains("muster-2 has given no backup");
+        namespace.signal("muster-2", "CONT");
         assertThat(namespace.kubectlCalls().stream().skip(calls)).noneMatch(call -> call.contains("-- muster "));
         namespace.succeeds("muster backup verify muster.backup");
-        assertThat(namespace.shell("pgrep --full '^[^ ]*kubectl port-forward'").text()).isEmpty();
+        assertThat(namespace.shell("pgrep --full '^[^ ]*kubectl port-forward'").text())
+                .isEmpty();
     }
 
     private String leader() {
-        return namespace.muster("status").lines()
+        return namespace
+                .muster("status")
+                .lines()
                 .filter(line -> line.matches("muster-[0-9] +\\S+ +leader .*"))
                 .map(line -> line.substring(0, line.indexOf(' ')))
                 .findFirst()

@@ -27,8 +27,9 @@ final class Kubelets {
     static final String REPOSITORY = "example.org/muster";
     static final Path RESOURCES = Path.of("src/test/resources").toAbsolutePath();
 
-    private static final String PROGRAMS = "kubelet kube-proxy kube-scheduler kube-apiserver kube-controller-manager kubectl helm "
-            + "etcd coredns containerd ctr runc catatonit nft ip openssl unshare nsenter";
+    private static final String PROGRAMS =
+            "kubelet kube-proxy kube-scheduler kube-apiserver kube-controller-manager kubectl helm "
+                    + "etcd coredns containerd ctr runc catatonit nft ip openssl unshare nsenter";
     private static final List<String> CGROUPS =
             List.of("blkio", "cpu", "cpuacct", "cpuset", "devices", "freezer", "memory", "pids", "name=systemd");
     private static final Duration MOST = Duration.ofMinutes(10);
@@ -107,7 +108,8 @@ final class Kubelets {
     void addHost() throws IOException {
         int host = ++hosts;
         powerOn("host" + host);
-        await().until(() -> shell("ctr --address /run/host" + host + ".sock version").code() == 0);
+        await().until(() ->
+                shell("ctr --address /run/host" + host + ".sock version").code() == 0);
         images.forEach((name, archive) -> load(host, name, archive));
     }
 
@@ -193,7 +195,9 @@ final class Kubelets {
     }
 
     private void awaitAnswer() throws IOException {
-        assertThat(process.inputReader().readLine()).as("see " + directory + "/log").isEqualTo("ready");
+        assertThat(process.inputReader().readLine())
+                .as("see " + directory + "/log")
+                .isEqualTo("ready");
     }
 
     /** Ends all processes, and deletes all but the logs. Fails if a cgroup is left. */

@@ -75,11 +75,13 @@ final class PodNamespace {
     void awaitReady(List<String> pods) {
         String states = "{range .items[*]}{.metadata.name}{.metadata.deletionTimestamp}"
                 + "={.status.conditions[?(@.type==\"Ready\")].status} {end}";
-        await().atMost(SOON).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> assertThat(
-                        Stream.of(get("pods --selector app.kubernetes.io/name=muster", states).split(" ", -1))
+        await().atMost(SOON)
+                .pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(() -> assertThat(Stream.of(get("pods --selector app.kubernetes.io/name=muster", states)
+                                        .split(" ", -1))
                                 .filter(state -> state.endsWith("=True"))
                                 .map(state -> state.replace("=True", "")))
-                .containsExactlyElementsOf(pods));
+                        .containsExactlyElementsOf(pods));
     }
 
     /** Returns fields of objects. */
@@ -93,17 +95,21 @@ final class PodNamespace {
 
     /** The identity and the restarts of each node's container. */
     String containers() {
-        return get("pods --selector app.kubernetes.io/name=muster", "{range .items[*]}{.metadata.uid}/{.status.containerStatuses[0].restartCount} {end}");
+        return get(
+                "pods --selector app.kubernetes.io/name=muster",
+                "{range .items[*]}{.metadata.uid}/{.status.containerStatuses[0].restartCount} {end}");
     }
 
     Path data(String pod) {
         return cluster.volume(get("pvc/data-" + pod, "{.spec.volumeName}"));
     }
 
-    /** Kills the node of a pod with SIGKILL, from outside of its container. */
-    void kill(String pod) {
-        String id = get("pod/" + pod, "{.status.containerStatuses[0].containerID}").replace("containerd://", "");
-        succeeds("ctr --address /run/%s.sock --namespace k8s.io tasks kill --signal KILL %s".formatted(hostOf(pod), id));
+    /** Sends a signal to the node of a pod, from outside of its container. */
+    void signal(String pod, String signal) {
+        String id =
+                get("pod/" + pod, "{.status.containerStatuses[0].containerID}").replace("containerd://", "");
+        succeeds("ctr --address /run/%s.sock --namespace k8s.io tasks kill --signal %s %s"
+                .formatted(hostOf(pod), signal, id));
     }
 
     /** Returns the commands that {@code kubectl} has got. */
@@ -124,10 +130,14 @@ final class PodNamespace {
     /** Runs commands as in the directory of the distribution, with the variables that the manual names. */
     Result shell(String commands) {
         Map<String, String> variables = Map.of(
-                "PATH", directory.resolve("bin") + ":" + Rack.DISTRIBUTION.resolve("bin") + ":" + System.getenv("PATH"),
-                "KUBECTL", Programs.require("kubectl").toString(),
-                "NAMESPACE", name,
-                "REPOSITORY", Kubelets.REPOSITORY);
+                "PATH",
+                directory.resolve("bin") + ":" + Rack.DISTRIBUTION.resolve("bin") + ":" + System.getenv("PATH"),
+                "KUBECTL",
+                Programs.require("kubectl").toString(),
+                "NAMESPACE",
+                name,
+                "REPOSITORY",
+                Kubelets.REPOSITORY);
         return cluster.shell(directory, variables, commands);
     }
 

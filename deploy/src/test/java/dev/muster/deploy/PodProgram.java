@@ -40,7 +40,8 @@ final class PodProgram {
         switch (arguments[0]) {
             case "service" -> new PodProgram(client.connect()).serve();
             case "caller" -> new PodProgram(client.connect()).call();
-            default -> new PodProgram(client.requestTimeout(Duration.ofMinutes(1)).connect()).fill();
+            default ->
+                new PodProgram(client.requestTimeout(Duration.ofMinutes(1)).connect()).fill();
         }
         new CountDownLatch(1).await();
     }
@@ -84,18 +85,20 @@ final class PodProgram {
             }
             quota = client.cluster().quota();
         }
-        System.out.println("full with " + count + " instances, " + quota.usedBytes() + " of " + quota.bytes() + " bytes");
+        System.out.println(
+                "full with " + count + " instances, " + quota.usedBytes() + " of " + quota.bytes() + " bytes");
     }
 
     /** Instances like those of the second row in "Sizing" of the manual. */
     private static List<Change> batch(int first) {
         return IntStream.range(first, first + BATCH)
-                .<Change>mapToObj(number -> Change.register(ServiceInstance.of("service-" + number / 10, "instance-" + number)
-                        .endpoint("http", "10.1." + number % 250 + ".1", 8080)
-                        .endpoint("grpc", "10.1." + number % 250 + ".1", 9090)
-                        .zone("zone-" + number % 3)
-                        .version("1.2.3")
-                        .metadata(Map.of("team", "shop", "tier", "web", "rack", "r" + number % 40))))
+                .<Change>mapToObj(number ->
+                        Change.register(ServiceInstance.of("service-" + number / 10, "instance-" + number)
+                                .endpoint("http", "10.1." + number % 250 + ".1", 8080)
+                                .endpoint("grpc", "10.1." + number % 250 + ".1", 9090)
+                                .zone("zone-" + number % 3)
+                                .version("1.2.3")
+                                .metadata(Map.of("team", "shop", "tier", "web", "rack", "r" + number % 40))))
                 .toList();
     }
 }

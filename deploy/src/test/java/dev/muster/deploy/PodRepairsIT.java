@@ -51,7 +51,9 @@ final class PodRepairsIT extends UnderKubelets {
         namespace.awaitReady(PODS.subList(0, replicas));
 
         // An absent lease ends 65 s after the election.
-        await().during(Duration.ofSeconds(70)).atMost(SOON).pollInterval(Duration.ofSeconds(5))
+        await().during(Duration.ofSeconds(70))
+                .atMost(SOON)
+                .pollInterval(Duration.ofSeconds(5))
                 .untilAsserted(clients::assertNothingLost);
     }
 
@@ -77,8 +79,10 @@ final class PodRepairsIT extends UnderKubelets {
         }
 
         namespace.awaitReady(PODS);
-        assertThat(namespace.get("pod/muster-0 pod/muster-2", "{.items[*].metadata.uid}")).isEqualTo(kept);
-        await().atMost(SOON).untilAsserted(() -> assertThat(namespace.muster("status")).contains("3 of 3 members serve"));
+        assertThat(namespace.get("pod/muster-0 pod/muster-2", "{.items[*].metadata.uid}"))
+                .isEqualTo(kept);
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(namespace.muster("status")).contains("3 of 3 members serve"));
     }
 
     @Test
@@ -94,13 +98,16 @@ final class PodRepairsIT extends UnderKubelets {
 
         Path loss = Files.createFile(directory.resolve("lose-input"));
         assertThat(namespace.fails(7, "pods.sh restore muster.backup --yes")).contains("the nodes stay stopped");
-        assertThat(PODS).allSatisfy(pod -> assertThat(namespace.data(pod).resolve("identity")).exists());
+        assertThat(PODS)
+                .allSatisfy(pod ->
+                        assertThat(namespace.data(pod).resolve("identity")).exists());
         assertThat(namespace.fails(4, "pods.sh restart")).contains("another command holds nodes");
         Files.delete(loss);
 
         namespace.succeeds(backupManual("Restore", 0));
         assertThat(namespace.muster("services get orders")).contains("first").doesNotContain("later");
-        assertThat(PODS).allSatisfy(pod -> namespace.succeeds("ls " + namespace.data(pod) + "/before-restore/*/identity"));
+        assertThat(PODS)
+                .allSatisfy(pod -> namespace.succeeds("ls " + namespace.data(pod) + "/before-restore/*/identity"));
     }
 
     @Test
@@ -112,16 +119,23 @@ final class PodRepairsIT extends UnderKubelets {
         assertThat(namespace.fails(4, recover)).contains("the cluster serves");
 
         damage("muster-1", "raft");
-        await().atMost(SOON).until(() -> namespace.get("pod/muster-1", "{.status.containerStatuses[0]..exitCode}").contains("77"));
+        await().atMost(SOON)
+                .until(() -> namespace
+                        .get("pod/muster-1", "{.status.containerStatuses[0]..exitCode}")
+                        .contains("77"));
         namespace.awaitReady(List.of("muster-0", "muster-2"));
         namespace.succeeds(rejoin);
         assertThat(namespace.muster("status")).contains("3 of 3 members serve");
-        assertThat(namespace.succeeds("find " + namespace.data("muster-1") + " -name identity").lines())
+        assertThat(namespace
+                        .succeeds("find " + namespace.data("muster-1") + " -name identity")
+                        .lines())
                 .as("the new and the former one")
                 .hasSize(2);
 
-        namespace.succeeds("kubectl create configmap muster-hold --from-literal=muster-{0,1}=held; kubectl delete pod muster-{0,1}");
-        namespace.succeeds("rm -r " + namespace.data("muster-0") + "/* " + namespace.data("muster-1") + "/*; pods.sh release");
+        namespace.succeeds(
+                "kubectl create configmap muster-hold --from-literal=muster-{0,1}=held; kubectl delete pod muster-{0,1}");
+        namespace.succeeds(
+                "rm -r " + namespace.data("muster-0") + "/* " + namespace.data("muster-1") + "/*; pods.sh release");
         namespace.awaitReady(List.of());
         Path loss = Files.createFile(directory.resolve("lose-output"));
         namespace.fails(7, recover);
@@ -132,7 +146,8 @@ final class PodRepairsIT extends UnderKubelets {
     }
 
     private void damage(String pod, String entry) {
-        namespace.succeeds("mv " + namespace.data(pod).resolve(entry) + " " + namespace.data(pod).resolve("lost+found"));
-        namespace.kill(pod);
+        namespace.succeeds("mv " + namespace.data(pod).resolve(entry) + " "
+                + namespace.data(pod).resolve("lost+found"));
+        namespace.signal(pod, "KILL");
     }
 }

@@ -22,12 +22,16 @@ import org.junit.jupiter.api.Test;
 @Tag("timed")
 final class PodUpgradesIT extends UnderKubelets {
     private static final String PREVIOUS = "0.6.0";
-    private static final String OLDEST_MANIFESTS = "kubectl apply -f " + Kubelets.RESOURCES.resolve("released/kubernetes-0.3.0");
+    private static final String OLDEST_MANIFESTS =
+            "kubectl apply -f " + Kubelets.RESOURCES.resolve("released/kubernetes-0.3.0");
     private static final String[] ONE_AT_A_TIME = {"replacing muster-2", "replacing muster-1", "replacing muster-0"};
 
     @Test
     void upgradeFromThePreviousReleaseFailsNoWriteAndLosesNoLease() throws Exception {
-        Path previous = Path.of(Child.of("../cluster-tests/previous-release.sh", PREVIOUS).run(Duration.ofMinutes(10)).text().strip());
+        Path previous = Path.of(Child.of("../cluster-tests/previous-release.sh", PREVIOUS)
+                .run(Duration.ofMinutes(10))
+                .text()
+                .strip());
         kubelets.load(Kubelets.REPOSITORY + ":" + PREVIOUS, imageOf(previous));
         namespace.install(manual("Install", 0).replace("kubernetes/chart", previous + "/kubernetes/chart"));
         assertThat(images()).containsOnly(Kubelets.REPOSITORY + ":" + PREVIOUS);
@@ -46,8 +50,13 @@ final class PodUpgradesIT extends UnderKubelets {
     private static Path imageOf(Path distribution) {
         Path image = distribution.resolveSibling(distribution.getFileName() + "-image.tar");
         if (!Files.exists(image)) {
-            Child.of("src/main/image/build.sh", distribution.toString(), PREVIOUS, System.getProperty("java.home"),
-                            "2026-01-01T00:00:00Z", image.toString())
+            Child.of(
+                            "src/main/image/build.sh",
+                            distribution.toString(),
+                            PREVIOUS,
+                            System.getProperty("java.home"),
+                            "2026-01-01T00:00:00Z",
+                            image.toString())
                     .runOrFail();
         }
         return image;
@@ -56,7 +65,8 @@ final class PodUpgradesIT extends UnderKubelets {
     @Test
     void oldestManifestsAreUpgraded() throws Exception {
         String claims = installOldestManifests();
-        assertThat(namespace.fails(4, "pods.sh restart")).contains("apply the chart or the manifests of this release first");
+        assertThat(namespace.fails(4, "pods.sh restart"))
+                .contains("apply the chart or the manifests of this release first");
 
         assertThat(namespace.succeeds(manual("Upgrade", 1))).containsSubsequence(ONE_AT_A_TIME);
 
@@ -70,7 +80,8 @@ final class PodUpgradesIT extends UnderKubelets {
     void helmTakesOverTheOldestManifests() throws Exception {
         String claims = installOldestManifests();
 
-        assertThat(namespace.succeeds(manual("From the manifests to the chart", 0))).containsSubsequence(ONE_AT_A_TIME);
+        assertThat(namespace.succeeds(manual("From the manifests to the chart", 0)))
+                .containsSubsequence(ONE_AT_A_TIME);
 
         assertUpgraded(claims);
     }
@@ -93,13 +104,25 @@ final class PodUpgradesIT extends UnderKubelets {
 
         // A change of its pod makes the kubelet update the volumes at once.
         namespace.succeeds("kubectl annotate pod muster-1 touched=yes");
-        await().atMost(SOON).until(() -> namespace.succeeds("kubectl exec muster-1 -c muster -- cat /etc/muster/muster.yaml").contains("presett"));
-        namespace.kill("muster-1");
-        await().atMost(SOON).until(() -> !namespace.get("pod/muster-1", "{.status.containerStatuses[0].restartCount}").equals("0"));
+        await().atMost(SOON)
+                .until(() -> namespace
+                        .succeeds("kubectl exec muster-1 -c muster -- cat /etc/muster/muster.yaml")
+                        .contains("presett"));
+        namespace.signal("muster-1", "KILL");
+        await().atMost(SOON)
+                .until(() -> !namespace
+                        .get("pod/muster-1", "{.status.containerStatuses[0].restartCount}")
+                        .equals("0"));
         namespace.awaitReady(List.of("muster-0", "muster-1"));
 
+        // A second new pod gets the setting, too, which takes the majority.
+        namespace.succeeds("kubectl delete pod muster-0");
+        await().atMost(SOON)
+                .until(() -> namespace
+                        .get("pod/muster-0 --ignore-not-found", "{.status.containerStatuses[*]..exitCode}")
+                        .contains("3"));
         assertThat(namespace.succeeds("helm rollback muster && pods.sh restart"))
-                .contains("replacing muster-2")
+                .contains("replacing muster-2 muster-0")
                 .doesNotContain("replacing muster-1");
         assertThat(namespace.muster("status")).contains("3 of 3 members serve");
     }
@@ -113,15 +136,18 @@ final class PodUpgradesIT extends UnderKubelets {
         kubelets.powerOff(lostHost);
         try {
             // Only the other nodes know of the loss.
-            assertThat(namespace.fails(5, "pods.sh restart --all --wait 2")).contains("a healthy cluster before muster-2 is stopped");
+            assertThat(namespace.fails(5, "pods.sh restart --all --wait 2"))
+                    .contains("a healthy cluster before muster-2 is stopped");
             namespace.awaitReady(List.of("muster-1", "muster-2"));
-            assertThat(namespace.fails(5, "pods.sh restart --all --wait 2")).contains("a new pod muster-0", "#a-host-is-lost");
+            assertThat(namespace.fails(5, "pods.sh restart --all --wait 2"))
+                    .contains("a new pod muster-0", "#a-host-is-lost");
         } finally {
             kubelets.powerOn(lostHost);
         }
 
         namespace.awaitReady(PODS);
-        assertThat(namespace.get("pod/muster-1 pod/muster-2", "{.items[*].metadata.uid}")).isEqualTo(kept);
+        assertThat(namespace.get("pod/muster-1 pod/muster-2", "{.items[*].metadata.uid}"))
+                .isEqualTo(kept);
     }
 
     private void assertUpgraded(String claims) {
@@ -132,7 +158,9 @@ final class PodUpgradesIT extends UnderKubelets {
     }
 
     private String[] images() {
-        return namespace.get("pods --selector app.kubernetes.io/name=muster", "{.items[*].spec.containers[0].image}").split(" ", -1);
+        return namespace
+                .get("pods --selector app.kubernetes.io/name=muster", "{.items[*].spec.containers[0].image}")
+                .split(" ", -1);
     }
 
     private String claims() {

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 final class PodsScriptIT extends UnderKubelets {
     private static final String ONE_NODE =
             "muster kubernetes/chart -f values.yaml --set image.repository=$REPOSITORY,replicas=1 --server-side=false";
-    private static final String AWAIT_READY = "\nkubectl wait statefulset/muster --for=jsonpath=.status.readyReplicas=1 --timeout=3m";
+    private static final String AWAIT_READY =
+            "\nkubectl wait statefulset/muster --for=jsonpath=.status.readyReplicas=1 --timeout=3m";
 
     @Test
     void upgradeThatTurnsDnsOnCreatesAServiceWithBothPorts() {
@@ -32,7 +33,8 @@ final class PodsScriptIT extends UnderKubelets {
     void onlyPodIsReplacedAndEvictedWhileItIsNotReady() throws Exception {
         kubelets.addVolumes();
         namespace.succeeds("helm install " + ONE_NODE + " --set readinessProbe.initialDelaySeconds=3600");
-        namespace.succeeds("kubectl wait pod/muster-0 --for=create --for=jsonpath={.status.phase}=Running --timeout=3m");
+        namespace.succeeds(
+                "kubectl wait pod/muster-0 --for=create --for=jsonpath={.status.phase}=Running --timeout=3m");
         String former = namespace.containers();
         String eviction = """
                 echo '{"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": "muster-0"}}' |
@@ -40,7 +42,8 @@ final class PodsScriptIT extends UnderKubelets {
         namespace.succeeds(eviction);
 
         // As in the chart of 0.4.0, and before Kubernetes 1.27.
-        namespace.succeeds("kubectl patch pdb muster --type merge -p '{\"spec\": {\"unhealthyPodEvictionPolicy\": null}}'");
+        namespace.succeeds(
+                "kubectl patch pdb muster --type merge -p '{\"spec\": {\"unhealthyPodEvictionPolicy\": null}}'");
         namespace.fails(1, eviction);
         assertThat(namespace.fails(5, "pods.sh restart --all --wait 15")).contains("muster-0 to be ready");
         assertThat(namespace.containers()).isNotEqualTo(former);
@@ -50,7 +53,8 @@ final class PodsScriptIT extends UnderKubelets {
     void backupNeedsNeitherTlsNorTheRightToForwardPorts() throws Exception {
         kubelets.addVolumes();
         namespace.succeeds("helm install " + ONE_NODE + " --set tls.enabled=false" + AWAIT_READY);
-        assertThat(namespace.succeeds("MUSTER_CACERT=of-another-cluster.pem pods.sh save plain.backup")).doesNotContain("warning");
+        assertThat(namespace.succeeds("MUSTER_CACERT=of-another-cluster.pem pods.sh save plain.backup"))
+                .doesNotContain("warning");
 
         String output = namespace.succeeds("""
                 kubectl create role saver --verb=get,list,create --resource=pods,pods/exec,statefulsets
@@ -70,14 +74,20 @@ final class PodsScriptIT extends UnderKubelets {
         namespace.succeeds("helm install " + ONE_NODE + AWAIT_READY);
         String mirror = "--selector app.kubernetes.io/name=muster-mirror";
         namespace.succeeds("kubectl delete pods " + mirror);
-        await().atMost(SOON).until(() -> namespace.shell("kubectl logs --container await-role " + mirror).text().contains("PERMISSION_DENIED"));
+        await().atMost(SOON)
+                .until(() -> namespace
+                        .shell("kubectl logs --container await-role " + mirror)
+                        .text()
+                        .contains("PERMISSION_DENIED"));
 
         namespace.muster("access grant mirror keeper");
         namespace.muster("access certificate mirror mirror");
 
-        await().atMost(SOON).pollInterval(Duration.ofSeconds(5)).untilAsserted(() -> assertThat(
-                        namespace.muster("services get muster-client --namespace pods-" + namespace.name()))
-                .contains("muster-0"));
+        await().atMost(SOON)
+                .pollInterval(Duration.ofSeconds(5))
+                .untilAsserted(() -> assertThat(
+                                namespace.muster("services get muster-client --namespace pods-" + namespace.name()))
+                        .contains("muster-0"));
         assertThat(namespace.get("pods " + mirror, "{..restartCount}")).isEqualTo("0 0");
     }
 
@@ -105,7 +115,8 @@ final class PodsScriptIT extends UnderKubelets {
 
     @Test
     void wrongArgumentsAreRefused() {
-        assertThat(namespace.fails(3, "pods.sh restore a.backup --all")).contains("expected: a command as in 'pods.sh --help'");
+        assertThat(namespace.fails(3, "pods.sh restore a.backup --all"))
+                .contains("expected: a command as in 'pods.sh --help'");
         assertThat(namespace.fails(3, "pods.sh restart --wait soon")).contains("--wait: soon");
         assertThat(namespace.fails(3, "pods.sh restart --name other")).contains("there is no StatefulSet other");
     }
