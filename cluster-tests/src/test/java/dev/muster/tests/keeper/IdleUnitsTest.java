@@ -35,7 +35,8 @@ final class IdleUnitsTest {
         KeptUnit other = new KeptUnit(host, "other");
         List.of(spring, other).forEach(KeptUnit::awaitReady);
 
-        JsonObject status = await().until(other::status, each -> each.get("capHasNoEffect").getAsBoolean());
+        JsonObject status =
+                await().until(other::status, each -> each.get("capHasNoEffect").getAsBoolean());
         assertThat(status.get("memoryLimitBytes").getAsLong()).isEqualTo(80 << 20);
         assertThat(host.send("{\"do\":\"ps\",\"maintenance\":true}"))
                 .containsPattern("\"memoryBytes\":[1-9]")

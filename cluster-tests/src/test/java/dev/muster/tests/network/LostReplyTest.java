@@ -41,7 +41,11 @@ final class LostReplyTest {
         MusterClient client = clientBehind(network, cluster);
         write(client, "before", 1).forEach(CompletableFuture::join);
         // The cluster can have many thousand events of another test.
-        long newest = client.events().list(EventQuery.all().newestFirst(true)).findFirst().orElseThrow().sequence();
+        long newest = client.events()
+                .list(EventQuery.all().newestFirst(true))
+                .findFirst()
+                .orElseThrow()
+                .sequence();
         EventQuery ownEvents = EventQuery.all().fromSequence(newest);
         for (int round = 0; round < 3; round++) {
             long before = StateHashes.awaitQuiet(cluster).position().revision();

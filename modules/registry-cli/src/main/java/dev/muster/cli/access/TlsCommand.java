@@ -79,13 +79,10 @@ public final class TlsCommand {
     int renew(
             @Option(
                             names = "--authority",
-                            description =
-                                    "Create another CA that signs all certificates. Until --drop-old, ca.pem "
-                                            + "contains the former one, too.")
+                            description = "Create another CA that signs all certificates. Until --drop-old, ca.pem "
+                                    + "contains the former one, too.")
                     boolean authority,
-            @Option(
-                            names = "--drop-old",
-                            description = "Only remove CAs from ca.pem that --authority has replaced.")
+            @Option(names = "--drop-old", description = "Only remove CAs from ca.pem that --authority has replaced.")
                     boolean dropOld,
             @Option(names = "--dir", paramLabel = "DIRECTORY", defaultValue = "tls", description = FOLDER) Path folder,
             @Option(names = "--days", paramLabel = "DAYS", defaultValue = "365", description = DAYS) int days) {
@@ -99,7 +96,9 @@ public final class TlsCommand {
     }
 
     @Command(name = "show", header = "Lists the certificates in the directory and the days until they expire.")
-    int show(@Option(names = "--dir", paramLabel = "DIRECTORY", defaultValue = "tls", description = FOLDER) Path folder) {
+    int show(
+            @Option(names = "--dir", paramLabel = "DIRECTORY", defaultValue = "tls", description = FOLDER)
+                    Path folder) {
         return run(folder, tls -> {});
     }
 

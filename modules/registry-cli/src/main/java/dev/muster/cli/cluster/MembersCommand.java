@@ -116,7 +116,8 @@ public final class MembersCommand {
 
     @Command(
             name = "rejoin",
-            header = "Renames the data directory of a stopped node, so that the node joins again with an empty " + "one.",
+            header = "Renames the data directory of a stopped node, so that the node joins again with an empty "
+                    + "one.",
             description = {
                 "For a node that does not start because its data is damaged. Run this on the host of the "
                         + "node, then start the node: it joins under a new storage id and catches up. Refused "

@@ -82,7 +82,13 @@ final class UnitKeeper implements Unit {
                 manifest,
                 origin,
                 EarlierUnitFile.complete(file.content(), manifest, context),
-                new HostFacts(host.bootId(), host.totalMemory(), host::availableMemory, host::privateMemory, registry::isAway, context.random()),
+                new HostFacts(
+                        host.bootId(),
+                        host.totalMemory(),
+                        host::availableMemory,
+                        host::privateMemory,
+                        registry::isAway,
+                        context.random()),
                 context.clock().instant());
         this.routes = new UnitRoutes(
                 machine,

@@ -128,6 +128,11 @@ final class VirtualKeeper implements KeeperContext.RegistryAccess, AutoCloseable
     }
 
     @Override
+    public boolean isAway() {
+        return false;
+    }
+
+    @Override
     public boolean lacksOwnInstance(ServiceSnapshot list) {
         return false;
     }

@@ -132,7 +132,8 @@ public final class MemoryHealing {
         // The heap will not recover, and waiting for the hang would only prolong the outage.
         boolean hasLeakedFull = process == leaking && error.kind() == MemoryErrorKind.HEAP && !error.early();
         if (hasLeakedFull && lacksRegistry()) {
-            obstacle = obstacle.or(() -> Optional.of("callers find only its port while no node of the registry serves"));
+            obstacle =
+                    obstacle.or(() -> Optional.of("callers find only its port while no node of the registry serves"));
         }
         boolean servesOn =
                 error.kind() == MemoryErrorKind.STACK && process.phase() == Phase.READY && obstacle.isPresent();
@@ -189,7 +190,8 @@ public final class MemoryHealing {
             return refuse(process, error, refusal.get(), now);
         }
         // Otherwise the program would grow until the kernel kills it, or another process.
-        Optional<String> hindrance = obstacle.or(() -> lackOfRoom(watch.startBytes()).map(lack -> NO_ROOM));
+        Optional<String> hindrance =
+                obstacle.or(() -> lackOfRoom(watch.startBytes()).map(lack -> NO_ROOM));
         return hindrance.isEmpty() && lacksRegistry()
                 ? refuse(process, error, NO_REGISTRY, now)
                 : replaceAtSameSize(process, error, watch.startBytes(), hindrance, now);
@@ -244,7 +246,8 @@ public final class MemoryHealing {
         long freed = overlaps || process.phase() == Phase.DOWN
                 ? 0
                 : process.size(MemoryOption.HEAP).orElse(0L);
-        return sizing(overlaps ? overhead(process) : 0).next(
+        return sizing(overlaps ? overhead(process) : 0)
+                .next(
                         error.kind(),
                         process.options(),
                         process.jvm().sizes(),
@@ -257,7 +260,8 @@ public final class MemoryHealing {
         Map<MemoryOption, Long> caps = new EnumMap<>(MemoryOption.class);
         policy.capBytes().ifPresent(cap -> Stream.of(MemoryOption.values()).forEach(option -> caps.put(option, cap)));
         return new MemorySizing(
-                new MemoryPolicy(policy.growthPercent(), caps, policy.restarts(), MemoryPolicy.RESERVE_BYTES), overheadBytes);
+                new MemoryPolicy(policy.growthPercent(), caps, policy.restarts(), MemoryPolicy.RESERVE_BYTES),
+                overheadBytes);
     }
 
     private Replacement announce(

@@ -2,8 +2,8 @@
 package dev.muster.keeper.unit.lifecycle;
 
 import java.util.function.BooleanSupplier;
-import java.util.function.LongUnaryOperator;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
@@ -15,4 +15,10 @@ import java.util.random.RandomGenerator;
  * @param privateMemory the resident bytes of a process id without its files; 0 if unknown
  * @param lacksRegistry whether no node serves at present, so that no caller would learn of a new port
  */
-public record HostFacts(String boot, long totalMemory, LongSupplier availableMemory, LongUnaryOperator privateMemory, BooleanSupplier lacksRegistry, RandomGenerator random) {}
+public record HostFacts(
+        String boot,
+        long totalMemory,
+        LongSupplier availableMemory,
+        LongUnaryOperator privateMemory,
+        BooleanSupplier lacksRegistry,
+        RandomGenerator random) {}

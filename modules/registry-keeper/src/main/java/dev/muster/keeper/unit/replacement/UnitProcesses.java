@@ -313,7 +313,8 @@ public final class UnitProcesses {
         } else if (!process.isStandby()) {
             switchBack(now);
             fail("the new instance ended soon after it served; "
-                    + (current.isServing() ? "the old one serves again, if it still runs" : "the old one is ending") + "; " + reason);
+                    + (current.isServing() ? "the old one serves again, if it still runs" : "the old one is ending")
+                    + "; " + reason);
         } else {
             running.attemptFailed(now);
             if (!running.hasAttemptsLeft()) {

@@ -95,6 +95,7 @@ final class SimulatedHost {
     long privateMemory;
     /** A keeper notices only after some seconds that the registry does not answer. */
     boolean isRegistryKnownAway;
+
     int effectsUntilKill = -1;
     boolean registryAnswers = true;
     boolean finishesBundles = true;
@@ -157,7 +158,8 @@ final class SimulatedHost {
                 manifest,
                 ManifestOrigin.FILE,
                 stored,
-                new HostFacts("boot", MEMORY, () -> availableMemory, pid -> privateMemory, () -> isRegistryKnownAway, random),
+                new HostFacts(
+                        "boot", MEMORY, () -> availableMemory, pid -> privateMemory, () -> isRegistryKnownAway, random),
                 now);
         for (UnitProcess process : machine.processes()) {
             if (programs.containsKey(process.start())) {

@@ -390,7 +390,11 @@ final class UnitStateMachineTest {
 
     private UnitStateMachine resume(Manifest manifest, UnitFile.Content stored, boolean runs, String boot) {
         UnitStateMachine next = new UnitStateMachine(
-                manifest, ManifestOrigin.FILE, stored, new HostFacts(boot, 0, () -> 0, pid -> 0, () -> false, new Random(1)), now);
+                manifest,
+                ManifestOrigin.FILE,
+                stored,
+                new HostFacts(boot, 0, () -> 0, pid -> 0, () -> false, new Random(1)),
+                now);
         if (runs) {
             next.adopted(next.serving());
         } else if (next.serving().phase() != Phase.DOWN) {
