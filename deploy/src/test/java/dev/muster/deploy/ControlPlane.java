@@ -35,12 +35,10 @@ final class ControlPlane {
 
     private final PortBlock ports = PortBlock.reserve(1);
     private final String token = UUID.randomUUID().toString();
-    private final Path folder;
     private final Process process;
     private final HttpClient http;
 
     private ControlPlane(Path folder, String... options) throws IOException, GeneralSecurityException {
-        this.folder = folder;
         String script =
                 Path.of("src/test/resources/control-plane.sh").toAbsolutePath().toString();
         Path log = folder.resolve("log");
