@@ -50,6 +50,9 @@ final class AttachSocket {
     /** What {@code /proc} contains about the process. */
     private final Path proc;
 
+    /** Never changes, and each command needs it. Empty until it is read. */
+    private String innerPid = "";
+
     private int signals;
     private boolean requested;
 
@@ -192,8 +195,11 @@ final class AttachSocket {
      * keeper's in a container.
      */
     private Path temporaryFile(String name) throws IOException {
-        List<String> pids = status("NSpid:");
-        return proc.resolve("root/tmp").resolve(name + pids.get(pids.size() - 1));
+        if (innerPid.isEmpty()) {
+            List<String> pids = status("NSpid:");
+            innerPid = pids.get(pids.size() - 1);
+        }
+        return proc.resolve("root/tmp").resolve(name + innerPid);
     }
 
     /** The path as the JVM sees it. */

@@ -144,6 +144,9 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
 
     private void applyNewPolicies() {
         Manifest manifest = process.manifest();
+        if (manifest.equals(observed)) {
+            return;
+        }
         if (!manifest.ready().equals(observed.ready()) || !manifest.alive().equals(observed.alive())) {
             probes.discard();
             findings.forgetWarnings();
