@@ -67,6 +67,7 @@ spec:
       {{- if .Values.tls.enabled }}
       initContainers:
         # Without its role a mirror exits with 4, and Kubernetes would restart it with growing pauses.
+        # 2 means that no node serves yet, as in a new installation.
         - name: await-role
           image: {{ include "muster.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
@@ -75,7 +76,7 @@ spec:
             - -c
             - |
               trap "exit 1" TERM
-              until muster services get mirror.lease --namespace muster >/dev/null || (($? != 4)); do sleep 10 & wait; done
+              until muster services get mirror.lease --namespace muster >/dev/null || (($? != 4 && $? != 2)); do sleep 10 & wait; done
           env:
             - {name: MUSTER_ENDPOINTS, value: "{{ include "muster.name" . }}:7440"}
             {{- include "muster.credentials" "/etc/muster/mirror" | nindent 12 }}

@@ -73,7 +73,6 @@ final class PodsScriptIT extends UnderKubelets {
                 """.formatted(namespace.name()));
         namespace.succeeds("helm install " + ONE_NODE + AWAIT_READY);
         String mirror = "--selector app.kubernetes.io/name=muster-mirror";
-        namespace.succeeds("kubectl delete pods " + mirror);
         await().atMost(SOON)
                 .until(() -> namespace
                         .shell("kubectl logs --container await-role " + mirror)
