@@ -2,6 +2,7 @@
 package dev.muster.bench;
 
 import dev.muster.bench.workload.FleetRows;
+import dev.muster.bench.workload.LostHostFleetSuite;
 import dev.muster.bench.workload.LostHostSuite;
 import dev.muster.bench.workload.Scale;
 import dev.muster.bench.workload.Suite;
@@ -37,7 +38,8 @@ record Options(
               --only WORK    only the workload with this name, or all whose names contain it; can be repeated
               --system NAME  only this system; can be repeated
               --previous     also the previous release of Muster, built from the git history or taken from BENCH_PREVIOUS
-              --lost-host    selects the loss of the leader's host, and runs in a network namespace; needs root and nft
+              --lost-host    runs in a network namespace, and selects the two workloads with the loss of the leader's host
+                             unless --only selects others; needs root and nft
               --no-build     uses the benchmark, the distributions and their AOT caches as they are
               --dry-run      only prints how long the run would take
               --works        prints the names of all workloads
@@ -53,6 +55,7 @@ record Options(
         Scale scale = Scale.FULL;
         boolean quick = false;
         boolean fleet = false;
+        boolean lostHost = false;
         boolean previous = false;
         boolean dryRun = false;
         List<String> workloads = new ArrayList<>();
@@ -75,7 +78,7 @@ record Options(
                 case "--only" -> workloads.add(value(word, words));
                 case "--system" -> systems.add(value(word, words));
                 case "--previous" -> previous = true;
-                case "--lost-host" -> workloads.add(LostHostSuite.WORKLOAD);
+                case "--lost-host" -> lostHost = true;
                 case "--no-build" -> {
                     // Only for compare.sh.
                 }
@@ -90,6 +93,9 @@ record Options(
                     System.exit(word.equals("--help") ? 0 : 3);
                 }
             }
+        }
+        if (lostHost && workloads.isEmpty()) {
+            workloads.addAll(List.of(LostHostSuite.WORKLOAD, LostHostFleetSuite.WORKLOAD));
         }
         if (quick && !fleet && workloads.isEmpty()) {
             workloads.addAll(QUICK_WORKLOADS);

@@ -6,6 +6,8 @@ import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.ByteString;
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.util.concurrent.CompletableFuture;
@@ -16,8 +18,11 @@ final class Etcd {
     private Etcd() {}
 
     static ManagedChannel channel(int port) {
-        return NettyChannelBuilder.forAddress("127.0.0.1", port)
-                .usePlaintext()
+        return channel(port, InsecureChannelCredentials.create());
+    }
+
+    static ManagedChannel channel(int port, ChannelCredentials credentials) {
+        return NettyChannelBuilder.forAddress("127.0.0.1", port, credentials)
                 .directExecutor()
                 .maxInboundMessageSize(64 << 20)
                 .build();

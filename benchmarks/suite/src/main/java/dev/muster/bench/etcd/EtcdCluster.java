@@ -4,6 +4,7 @@ package dev.muster.bench.etcd;
 import dev.muster.bench.etcd.api.MaintenanceGrpc;
 import dev.muster.bench.etcd.api.StatusRequest;
 import dev.muster.bench.etcd.api.StatusResponse;
+import dev.muster.bench.muster.Certificates;
 import dev.muster.bench.system.Clients;
 import dev.muster.bench.system.Cluster;
 import dev.muster.bench.system.LockClient;
@@ -13,6 +14,7 @@ import dev.muster.bench.system.RetryingWriter;
 import dev.muster.bench.system.Target;
 import dev.muster.bench.system.Watches;
 import dev.muster.support.FreePorts;
+import dev.muster.tls.TlsFiles;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -36,6 +38,7 @@ public final class EtcdCluster implements Cluster {
 
     private final List<Node> nodes = new ArrayList<>();
     private final List<ManagedChannel> admin = new ArrayList<>();
+    private final @Nullable Certificates certificates;
 
     private record EtcdKind(String title, List<String> flags) implements Kind {
         @Override
@@ -52,16 +55,24 @@ public final class EtcdCluster implements Cluster {
 
         @Override
         public Cluster start(Path folder) throws Exception {
-            return Cluster.awaitReady(new EtcdCluster(folder, flags));
+            return Cluster.awaitReady(new EtcdCluster(folder, flags, null));
+        }
+
+        @Override
+        public Cluster startWithTlsIfPossible(Path folder) throws Exception {
+            List<String> names = Ports.nodes().stream().map(EtcdCluster::name).toList();
+            Certificates issued = Certificates.issue(folder.resolve("tls"), names, List.of(Certificates.OPERATOR));
+            return Cluster.awaitReady(new EtcdCluster(folder, flags, issued));
         }
     }
 
-    private EtcdCluster(Path folder, List<String> flags) throws Exception {
+    private EtcdCluster(Path folder, List<String> flags, @Nullable Certificates certificates) throws Exception {
+        this.certificates = certificates;
         for (int node : Ports.nodes()) {
-            String name = "n" + (node + 1);
+            String name = name(node);
             Ports.requireFree("127.0.0.1", port(node));
-            String client = "http://127.0.0.1:" + port(node);
-            String peer = "http://127.0.0.1:" + (port(node) + 1);
+            String client = url(port(node));
+            String peer = url(port(node) + 1);
             List<String> command = new ArrayList<>(List.of(
                     Node.program("etcd").orElseThrow().toString(),
                     "--name=" + name,
@@ -70,13 +81,36 @@ public final class EtcdCluster implements Cluster {
                     "--advertise-client-urls=" + client,
                     "--listen-peer-urls=" + peer,
                     "--initial-advertise-peer-urls=" + peer,
-                    "--initial-cluster=" + Ports.joined(i -> "n" + (i + 1) + "=http://127.0.0.1:" + (port(i) + 1)),
+                    "--initial-cluster=" + Ports.joined(i -> name(i) + "=" + url(port(i) + 1)),
                     "--initial-cluster-state=new",
                     "--log-level=error"));
             command.addAll(flags);
+            if (certificates != null) {
+                command.addAll(tlsFlags("--", certificates.files(name)));
+                command.addAll(tlsFlags("--peer-", certificates.files(name)));
+            }
             nodes.add(Node.start(Node.Machine.NATIVE, name, folder.resolve(name + ".log"), Map.of(), command));
-            admin.add(Etcd.channel(port(node)));
+            admin.add(
+                    certificates == null
+                            ? Etcd.channel(port(node))
+                            : Etcd.channel(port(node), certificates.credentials()));
         }
+    }
+
+    private static List<String> tlsFlags(String prefix, TlsFiles files) {
+        return List.of(
+                prefix + "client-cert-auth",
+                prefix + "trusted-ca-file=" + files.authorities(),
+                prefix + "cert-file=" + files.certificate().orElseThrow(),
+                prefix + "key-file=" + files.key().orElseThrow());
+    }
+
+    private static String name(int node) {
+        return "n" + (node + 1);
+    }
+
+    private String url(int port) {
+        return (certificates == null ? "http" : "https") + "://127.0.0.1:" + port;
     }
 
     private static int port(int node) {
@@ -131,10 +165,13 @@ public final class EtcdCluster implements Cluster {
         return new JetcdClients.Factory(urls());
     }
 
-    private static List<String> urls() {
-        return Ports.nodes().stream()
-                .map(node -> "http://127.0.0.1:" + port(node))
-                .toList();
+    private List<String> urls() {
+        return Ports.nodes().stream().map(node -> url(port(node))).toList();
+    }
+
+    @Override
+    public RetryingWriter.Factory writers() {
+        return new JetcdWriter.Factory(urls(), certificates);
     }
 
     @Override

@@ -20,11 +20,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The folder with the certificates of a cluster that requires mutual TLS. Immutable. */
-record Certificates(String folder) {
+public record Certificates(String folder) {
     /** This client has all permissions. */
-    static final String OPERATOR = "operator";
+    public static final String OPERATOR = "operator";
 
-    static Certificates issue(Path folder, List<String> nodes, List<String> clients) throws IOException {
+    /** Creates an authority, and certificates for the loopback address. */
+    public static Certificates issue(Path folder, List<String> nodes, List<String> clients) throws IOException {
         List<Subject> subjects = new ArrayList<>();
         nodes.forEach(node -> subjects.add(Subject.node(node, List.of("127.0.0.1"))));
         clients.forEach(client -> subjects.add(Subject.client(client)));
@@ -43,13 +44,14 @@ record Certificates(String folder) {
                 "--tls.key=" + files.key().orElseThrow());
     }
 
-    TlsFiles files(String name) {
+    /** The files of a node or a client. */
+    public TlsFiles files(String name) {
         return TlsFiles.of(
                 Path.of(folder, "ca.pem"), Path.of(folder, name + ".pem"), Path.of(folder, name + "-key.pem"));
     }
 
     /** Those of the operator, for plain gRPC. */
-    ChannelCredentials credentials() throws IOException {
+    public ChannelCredentials credentials() throws IOException {
         TlsFiles files = files(OPERATOR);
         return TlsChannelCredentials.newBuilder()
                 .trustManager(files.authorities().toFile())

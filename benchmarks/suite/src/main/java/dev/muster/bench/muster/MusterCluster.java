@@ -61,7 +61,7 @@ public final class MusterCluster implements Cluster {
     /** Five nodes. */
     public static final Kind FIVE_NODES = new MusterKind("Muster, 5 nodes", "muster.launcher", MAX_NODES, List.of());
 
-    /** Three nodes of the previous release. Only {@link #javaClients} are of that release, too. */
+    /** Three nodes of the previous release. Only {@link #javaClients} and {@link #writers} are of that release, too. */
     public static final Kind PREVIOUS = new MusterKind("previous release", "previous.launcher", Ports.NODES, List.of());
 
     private static final int BASE = FreePorts.forNodes(MAX_NODES);
@@ -98,6 +98,11 @@ public final class MusterCluster implements Cluster {
         public Cluster start(Path folder) throws Exception {
             return Cluster.awaitReady(
                     new MusterCluster(folder, System.getProperty(launcher), size, settings, equals(WITH_TLS)));
+        }
+
+        @Override
+        public Cluster startWithTlsIfPossible(Path folder) throws Exception {
+            return Cluster.awaitReady(new MusterCluster(folder, System.getProperty(launcher), size, List.of(), true));
         }
     }
 
@@ -206,14 +211,15 @@ public final class MusterCluster implements Cluster {
 
     /** Returns a factory of Java clients that know all nodes. */
     public Clients.Factory javaClients(Clients.Habit habit) throws IOException {
+        return new JavaClients.Factory(addresses(), habit, clientJars(), certificates.orElse(null));
+    }
+
+    /** The Java client of the release that the nodes run. */
+    private List<String> clientJars() throws IOException {
         try (Stream<Path> jars = Files.list(Path.of(launcher).resolveSibling("../lib"))) {
-            return new JavaClients.Factory(
-                    addresses(),
-                    habit,
-                    jars.map(Path::toString)
-                            .filter(jar -> jar.contains("/lib/registry-client-"))
-                            .toList(),
-                    certificates.orElse(null));
+            return jars.map(Path::toString)
+                    .filter(jar -> jar.contains("/lib/registry-client-"))
+                    .toList();
         }
     }
 
@@ -268,7 +274,12 @@ public final class MusterCluster implements Cluster {
 
     @Override
     public RetryingWriter writer() {
-        return new MusterWriter(client());
+        return new MusterWriter(client(), "i-1");
+    }
+
+    @Override
+    public RetryingWriter.Factory writers() throws IOException {
+        return new MusterWriter.Factory(addresses(), clientJars(), certificates.orElse(null));
     }
 
     @Override

@@ -29,6 +29,8 @@ public enum Figure {
     GAP_MILLIS("gap ms", Better.LOWER),
     /** The same with the best writer that the benchmark has for the system. */
     BEST_GAP_MILLIS("best gap ms", Better.LOWER),
+    /** The same of the median writer among many. */
+    MEDIAN_GAP_MILLIS("median gap ms", Better.LOWER),
     /** The total time. */
     SECONDS("seconds", Better.LOWER),
     /** The total time of the first run, in which the servers are not warm. */

@@ -28,6 +28,14 @@ public interface Cluster extends AutoCloseable {
 
         /** Starts all nodes in an empty folder and waits until they are ready. */
         Cluster start(Path folder) throws Exception;
+
+        /**
+         * Like {@link #start}, with mutual TLS between the nodes and for clients, if the benchmark can configure that for the system. Only
+         * {@link Cluster#writers} can reach such a cluster.
+         */
+        default Cluster startWithTlsIfPossible(Path folder) throws Exception {
+            return start(folder);
+        }
     }
 
     /** The processes of the nodes. */
@@ -99,6 +107,11 @@ public interface Cluster extends AutoCloseable {
     /** Creates a writer with the usual Java client of the system. Empty if {@link #writer} already uses that client. */
     default Optional<RetryingWriter> usualWriter() {
         return Optional.empty();
+    }
+
+    /** Returns a factory of writers with the usual Java client of the system and its default settings. */
+    default RetryingWriter.Factory writers() throws IOException {
+        throw new UnsupportedOperationException("the benchmark has no Java client of this system");
     }
 
     /** Creates watches at this node. */

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SteadyWriter implements AutoCloseable {
     private final RetryingWriter writer;
+    private final Duration interval;
     private final Thread thread = new Thread(this::run, "steady-writer");
 
     private long lastNanos = System.nanoTime();
@@ -20,12 +21,18 @@ final class SteadyWriter implements AutoCloseable {
     private long written;
     private @Nullable RuntimeException failure;
 
-    private SteadyWriter(RetryingWriter writer) {
+    private SteadyWriter(RetryingWriter writer, Duration interval) {
         this.writer = writer;
+        this.interval = interval;
     }
 
     static SteadyWriter start(RetryingWriter writer) {
-        SteadyWriter steady = new SteadyWriter(writer);
+        return start(writer, Duration.ZERO);
+    }
+
+    /** Starts a writer that waits for the interval after each acknowledgement. The interval is part of each pause. */
+    static SteadyWriter start(RetryingWriter writer, Duration interval) {
+        SteadyWriter steady = new SteadyWriter(writer, interval);
         steady.thread.setDaemon(true);
         steady.thread.start();
         return steady;
@@ -36,6 +43,7 @@ final class SteadyWriter implements AutoCloseable {
             while (true) {
                 writer.write(Instances.newPayload());
                 acknowledged();
+                TimeUnit.NANOSECONDS.sleep(interval.toNanos());
             }
         } catch (InterruptedException e) {
             // Closed.

@@ -159,8 +159,13 @@ public final class ZooKeeperCluster implements Cluster {
 
     @Override
     public RetryingWriter writer() throws Exception {
-        return new ZooKeeperWriter(
-                connect(Ports.nodes().stream().map(ZooKeeperCluster::port).toList()));
+        return writers().create("i-1");
+    }
+
+    @Override
+    public RetryingWriter.Factory writers() {
+        return new ZooKeeperWriter.Factory(
+                Ports.nodes().stream().map(ZooKeeperCluster::port).toList());
     }
 
     @Override
@@ -173,7 +178,7 @@ public final class ZooKeeperCluster implements Cluster {
         return new CuratorLockClient(port(node));
     }
 
-    private static ZooKeeper connect(List<Integer> ports) throws Exception {
+    static ZooKeeper connect(List<Integer> ports) throws Exception {
         CountDownLatch connected = new CountDownLatch(1);
         String all = ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
         ZooKeeper keeper = new ZooKeeper(all, SESSION_MILLIS, event -> {
