@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.core.apply.Outcome;
@@ -35,8 +37,10 @@ final class EndedLeasesTest {
     private final List<Event> events = new ArrayList<>();
     private RegistryState state = Commands.cluster(Limits.defaultSettings());
 
-    @Test
-    void sessionWithManyInstancesEndsInSteps() {
+    @ParameterizedTest
+    @CsvSource({"6, 1000", "7, 200"})
+    void sessionWithManyInstancesEndsInSteps(int level, int perSweep) {
+        state = state.toBuilder().featureLevel(level).build();
         long session = open();
         register(session, MANY);
 
@@ -48,14 +52,14 @@ final class EndedLeasesTest {
         assertThat(events.get(0).getType()).isEqualTo(EventType.EVENT_TYPE_SESSION_CLOSED);
         int steps = 1;
         for (int left = MANY; state.leases().hasEndedLeases(); steps++) {
-            assertThat(left - state.catalog().instanceCount())
-                    .isBetween(Limits.MAX_REMOVALS_PER_COMMAND, Limits.MAX_REMOVALS_PER_COMMAND + NEIGHBOURS);
+            int limit = steps == 1 ? Limits.MAX_REMOVALS_PER_COMMAND : perSweep;
+            assertThat(left - state.catalog().instanceCount()).isBetween(limit, limit + NEIGHBOURS);
             left = state.catalog().instanceCount();
             RegistryInvariants.check(state);
             sweep();
         }
 
-        assertThat(steps).isEqualTo(3);
+        assertThat(steps).isGreaterThanOrEqualTo(3);
         assertThat(state.catalog().instanceCount()).isZero();
         assertThat(events.subList(1, events.size()))
                 .hasSize(MANY)
@@ -81,7 +85,9 @@ final class EndedLeasesTest {
 
         assertThat(state.sessions().size()).isZero();
         assertThat(state.leases().ended()).extracting(EndedLease::id).containsExactly(sessions.get(2), sessions.get(3));
-        sweep();
+        for (int left = 600; left > 0; left -= Limits.MAX_REMOVALS_PER_SWEEP) {
+            sweep();
+        }
         assertThat(state.leases().hasEndedLeases()).isFalse();
         assertThat(state.catalog().instanceCount()).isZero();
         assertThat(events)

@@ -307,7 +307,8 @@ final class Draft {
 
     /** How many more instances this command may remove together with their leases. */
     int removalsLeft() {
-        return Math.max(0, rules.maxRemovals() - removals);
+        int max = command().hasSweepLeases() ? rules.maxSweptRemovals() : rules.maxRemovals();
+        return Math.max(0, max - removals);
     }
 
     /** Adds to the number of instances that were removed together with their leases. */

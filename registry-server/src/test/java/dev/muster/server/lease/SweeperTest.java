@@ -29,7 +29,7 @@ final class SweeperTest {
     @Test
     void whatOneCommandLeavesIsRemovedByTheNextOnes() {
         Sweeper.start(replica, loop, () -> 0);
-        endLeaseWith(3 * Limits.MAX_REMOVALS_PER_COMMAND);
+        endLeaseWith(Limits.MAX_REMOVALS_PER_COMMAND + 2 * Limits.MAX_REMOVALS_PER_SWEEP);
         assertThat(real.state().catalog().instanceCount()).isPositive();
 
         loop.run();
