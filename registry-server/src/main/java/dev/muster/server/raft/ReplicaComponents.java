@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft;
 
+import dev.muster.server.raft.snapshot.SnapshotTrigger;
+import dev.muster.server.replica.Peer;
 import dev.muster.server.leadership.LeadershipController;
 import dev.muster.server.leadership.StepDownReason;
 import dev.muster.server.memory.HeapShortage;
@@ -176,7 +178,7 @@ final class ReplicaComponents {
                 leadership.notLeaderError());
         this.snapshotScheduler = new SnapshotScheduler(
                 options,
-                config.snapshotPhase(),
+                this::snapshotTurn,
                 stateMachine,
                 files.snapshots(),
                 files.groupFolder(),
@@ -385,6 +387,11 @@ final class ReplicaComponents {
 
     private LocatedState located() {
         return stateMachine.located();
+    }
+
+    private SnapshotTrigger.Turn snapshotTurn() {
+        return SnapshotTrigger.Turn.of(
+                config.self().node(), admin.members().stream().map(Peer::node).toList());
     }
 
     private boolean abstains() {

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft;
 
+import dev.muster.server.raft.snapshot.SnapshotTrigger.Turn;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.server.raft.config.RaftOptions;
@@ -16,7 +20,11 @@ final class SnapshotTriggerTest {
     private long newestIndex;
     private long newestBytes;
     private final SnapshotTrigger trigger =
-            new SnapshotTrigger(OPTIONS, 1, () -> now, () -> newestIndex, () -> newestBytes);
+            trigger(new Turn(0, 1));
+
+    private SnapshotTrigger trigger(Turn turn) {
+        return new SnapshotTrigger(OPTIONS, () -> turn, () -> now, () -> newestIndex, () -> newestBytes);
+    }
 
     @Test
     void dueAfterSoManyEntries() {
@@ -65,7 +73,7 @@ final class SnapshotTriggerTest {
 
     @Test
     void nodesTakeTurns() {
-        SnapshotTrigger first = new SnapshotTrigger(OPTIONS, 0.25, () -> now, () -> newestIndex, () -> newestBytes);
+        SnapshotTrigger first = trigger(new Turn(0, 4));
         assertThat(first.isDue(1, MIB - 1)).isFalse();
         assertThat(first.isDue(1, MIB)).isTrue();
         first.onSnapshotStarted(1, MIB);
@@ -98,6 +106,61 @@ final class SnapshotTriggerTest {
 
         trigger.onSnapshotStarted(11, MIB + 100);
         assertThat(trigger.isDue(12, MIB + 200)).isFalse();
+    }
+
+    /** A snapshot of 20 MiB takes 10 s. */
+    @ParameterizedTest
+    @CsvSource({"0, 2", "1, 12", "2, 22"})
+    void calmNodeWaitsForTheSnapshotsOfTheNodesBeforeIt(int position, int dueSecond) {
+        SnapshotTrigger node = trigger(new Turn(position, 3));
+        node.onSnapshotStarted(1, MIB);
+        newestBytes = 10 * MIB;
+
+        int second = 0;
+        while (!node.isDue(2, 11 * MIB)) {
+            now = TimeUnit.SECONDS.toNanos(++second);
+        }
+
+        assertThat(second).isEqualTo(dueSecond);
+    }
+
+    @Test
+    void fewWritesDoNotKeepANodeFromItsTurn() {
+        SnapshotTrigger last = trigger(new Turn(2, 3));
+        last.onSnapshotStarted(1, MIB);
+        newestBytes = 10 * MIB;
+
+        for (int second = 0; second < 20; second++) {
+            now = TimeUnit.SECONDS.toNanos(second);
+            assertThat(last.isDue(2 + second, 11 * MIB + second * 10_000L)).isFalse();
+        }
+        now = TimeUnit.SECONDS.toNanos(23);
+
+        assertThat(last.isDue(23, 11 * MIB + 200_000)).isTrue();
+    }
+
+    @Test
+    void turnFollowsTheCurrentMembers() {
+        assertThat(Turn.of("delta", List.of("alpha", "delta", "echo"))).isEqualTo(new Turn(1, 3));
+        assertThat(Turn.of("joining", List.of("alpha", "delta", "echo"))).isEqualTo(new Turn(3, 4));
+        assertThat(Turn.of("joining", List.of())).isEqualTo(new Turn(0, 1));
+    }
+
+    @Test
+    void snapshotBecomesUrgentWhenItsStateIsOutdated() {
+        newestBytes = 100 * MIB;
+        trigger.onSnapshotStarted(1, MIB);
+
+        assertThat(trigger.isUrgent(2, 5 * MIB - 1)).isFalse();
+        assertThat(trigger.isUrgent(2, 5 * MIB)).isTrue();
+    }
+
+    @Test
+    void snapshotBecomesUrgentWhenTheNextOneIsDue() {
+        trigger.onSnapshotStarted(1, MIB);
+
+        assertThat(trigger.isUrgent(20_000, MIB)).isFalse();
+        assertThat(trigger.isUrgent(20_001, MIB)).isTrue();
     }
 
     @Test

@@ -31,13 +31,4 @@ public record RaftGroupConfig(
         founders = List.copyOf(founders);
         configuredPeers = List.copyOf(configuredPeers);
     }
-
-    /**
-     * The position of this node in the snapshot cycle, above 0 and at most 1. Each founder has a different value, so
-     * that they do not write snapshots at the same time. It is 1 for the last founder and for nodes that joined later.
-     */
-    public double snapshotPhase() {
-        int position = founders.indexOf(self) + 1;
-        return position == 0 ? 1 : (double) position / founders.size();
-    }
 }

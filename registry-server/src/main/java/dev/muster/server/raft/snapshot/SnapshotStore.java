@@ -129,24 +129,23 @@ public final class SnapshotStore implements StateMachineStorage {
 
     /** Reads a snapshot file and verifies its position and hashes. */
     static LocatedState read(Path file) throws IOException {
-        return read(file, RegistryState.empty());
+        try (InputStream in = Files.newInputStream(file)) {
+            return read(in, positionOf(file), RegistryState.empty());
+        }
     }
 
     /**
-     * Reads and verifies a snapshot file that should contain the known state; see {@link SnapshotCodec} for the memory
-     * that this saves.
+     * Reads and verifies a snapshot that should contain the known state; see {@link SnapshotCodec} for the memory that
+     * this saves.
      */
-    static LocatedState read(Path file, RegistryState known) throws IOException {
-        TermIndex position = positionOf(file);
-        try (InputStream in = Files.newInputStream(file)) {
-            SnapshotCodec.Snapshot snapshot = SnapshotCodec.read(in, known);
-            if (snapshot.header().getTerm() != position.getTerm()
-                    || snapshot.header().getIndex() != position.getIndex()) {
-                throw new IOException("its header contains " + snapshot.header().getTerm() + "_"
-                        + snapshot.header().getIndex());
-            }
-            return new LocatedState(snapshot.state(), position.getTerm(), position.getIndex());
+    static LocatedState read(InputStream in, TermIndex position, RegistryState known) throws IOException {
+        SnapshotCodec.Snapshot snapshot = SnapshotCodec.read(in, known);
+        if (snapshot.header().getTerm() != position.getTerm()
+                || snapshot.header().getIndex() != position.getIndex()) {
+            throw new IOException("its header contains " + snapshot.header().getTerm() + "_"
+                    + snapshot.header().getIndex());
         }
+        return new LocatedState(snapshot.state(), position.getTerm(), position.getIndex());
     }
 
     /** The file to which a snapshot of this position is written before it is published. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft.snapshot;
 
+import java.util.List;
+import java.util.function.Supplier;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.muster.server.raft.config.RaftOptions;
 import java.time.Duration;
@@ -17,9 +19,9 @@ import java.util.function.LongSupplier;
  *
  * <p>A node with few writes, and one that stops, has time to spare. It writes a snapshot as soon as that shortens its next start.
  *
- * <p>The nodes of a cluster apply the same bytes. Each node therefore shortens its first period to a different
- * fraction. The nodes then write their snapshots at different times, and while one of them is busy with its disk, the
- * others have a majority.
+ * <p>The nodes of a cluster apply the same bytes and become calm at the same moment, so they take {@linkplain Turn turns}. Each
+ * node shortens its first period to a different fraction, and a calm node leaves time for the {@linkplain SnapshotPace paced}
+ * snapshots of the nodes before it. While one of them is busy with its disk, the others have a majority.
  */
 public final class SnapshotTrigger {
     /**
@@ -38,8 +40,25 @@ public final class SnapshotTrigger {
 
     private static final Duration CALM_TIME = Duration.ofSeconds(2);
 
+    /**
+     * The place of this node among the members.
+     *
+     * @param position the number of members before this node
+     */
+    public record Turn(int position, int members) {
+        /** A node that is no member yet comes last. */
+        public static Turn of(String node, List<String> members) {
+            int position = members.indexOf(node);
+            return position < 0 ? new Turn(members.size(), members.size() + 1) : new Turn(position, members.size());
+        }
+
+        private double phase() {
+            return (position + 1.0) / members;
+        }
+    }
+
     private final RaftOptions options;
-    private final double phase;
+    private final Supplier<Turn> turn;
     private final LongSupplier nanoClock;
     private final LongSupplier newestIndex;
     private final LongSupplier newestBytes;
@@ -57,28 +76,31 @@ public final class SnapshotTrigger {
     private long calmSinceNanos;
 
     @GuardedBy("this")
-    private long calmSinceBytes;
+    private long windowNanos;
+
+    @GuardedBy("this")
+    private long windowBytes;
 
     /**
      * Creates a trigger.
      *
-     * @param phase the fraction of the first period after which the first snapshot of this process is due, above 0 and
-     *     at most 1
      * @param newestIndex the log index of the newest snapshot, 0 if there is none
      * @param newestBytes the size of the newest snapshot, 0 if there is none
      */
     public SnapshotTrigger(
             RaftOptions options,
-            double phase,
+            Supplier<Turn> turn,
             LongSupplier nanoClock,
             LongSupplier newestIndex,
             LongSupplier newestBytes) {
         this.options = options;
-        this.phase = phase;
+        this.turn = turn;
         this.nanoClock = nanoClock;
         this.newestIndex = newestIndex;
         this.newestBytes = newestBytes;
         this.lastNanos = nanoClock.getAsLong();
+        this.calmSinceNanos = lastNanos;
+        this.windowNanos = lastNanos;
     }
 
     /** Whether a snapshot is due. {@code bytes} is the size of all entries that this process has applied. */
@@ -89,8 +111,9 @@ public final class SnapshotTrigger {
         double maxEntries = options.snapshotEntries() * scale;
         double worthwhileBytes = (double) Math.max(MIN_BYTES, LOG_TO_SNAPSHOT * stateBytes);
         double maxBytes = Math.min(worthwhileBytes, options.snapshotBytes() * scale);
-        double period = lastBytes == 0 ? phase : 1;
-        return (isCalm(bytes) && shortensStart(index, bytes))
+        double period = lastBytes == 0 ? turn.get().phase() : 1;
+        Duration calm = calmTime(bytes);
+        return (shortensStart(index, bytes) && calm.compareTo(waitForTurn(bytes)) >= 0)
                 || entries >= maxEntries * period
                 || bytes - lastBytes >= maxBytes * period
                 || (entries > 0
@@ -98,15 +121,34 @@ public final class SnapshotTrigger {
                                 >= options.snapshotInterval().toNanos());
     }
 
-    /** The nodes become calm at the same moment, so each waits for a different time. */
+    /** Returns for how long the node has had few writes. */
     @GuardedBy("this")
-    private boolean isCalm(long bytes) {
+    private Duration calmTime(long bytes) {
         long now = nanoClock.getAsLong();
-        if (bytes - calmSinceBytes >= CALM_BYTES) {
-            calmSinceBytes = bytes;
+        boolean busy = bytes - windowBytes >= CALM_BYTES;
+        if (busy) {
             calmSinceNanos = now;
         }
-        return now - calmSinceNanos >= CALM_TIME.toNanos() * (1 + phase);
+        if (busy || now - windowNanos >= CALM_TIME.toNanos()) {
+            windowBytes = bytes;
+            windowNanos = now;
+        }
+        return Duration.ofNanos(now - calmSinceNanos);
+    }
+
+    /** The next snapshot is about as large as the newest one and the log since then, or smaller. */
+    @GuardedBy("this")
+    private Duration waitForTurn(long bytes) {
+        Duration each = SnapshotPace.duration(newestBytes.getAsLong() + bytes - lastBytes);
+        return CALM_TIME.plus(each.multipliedBy(turn.get().position()));
+    }
+
+    /**
+     * Whether the snapshot that is being written has to finish quickly. Its state keeps all objects in memory that later writes have
+     * replaced, and it holds up the next snapshot.
+     */
+    public synchronized boolean isUrgent(long index, long bytes) {
+        return isDue(index, bytes) || bytes - lastBytes >= MIN_BYTES;
     }
 
     /** Whether the log since the newest snapshot takes a considerable part of a start. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft.snapshot;
 
+import java.io.InputStream;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.muster.core.snapshot.SnapshotCodec;
 import dev.muster.server.metrics.RaftMetrics;
@@ -43,6 +44,9 @@ public final class SnapshotWriter implements AutoCloseable {
     @GuardedBy("this")
     private @Nullable CompletableFuture<SnapshotTaken> running;
 
+    @GuardedBy("this")
+    private SnapshotPace pace = new SnapshotPace(System::nanoTime);
+
     /** Purges the part of the log that is not needed with the older snapshot. */
     public interface Purge {
         void purgeBelow(long olderSnapshotIndex) throws IOException;
@@ -57,25 +61,38 @@ public final class SnapshotWriter implements AutoCloseable {
         this.metrics = metrics;
     }
 
-    /** Writes a snapshot, or joins the one that is being written. */
+    /** Writes a snapshot, or joins the one that is being written. It is {@linkplain SnapshotPace paced} until {@link #hurry} is called. */
     public synchronized CompletableFuture<SnapshotTaken> write() {
         CompletableFuture<SnapshotTaken> current = running;
         if (current == null || current.isDone()) {
-            current = CompletableFuture.supplyAsync(this::writeNow, executor);
+            SnapshotPace next = new SnapshotPace(System::nanoTime);
+            current = CompletableFuture.supplyAsync(() -> writeNow(next), executor);
             running = current;
+            pace = next;
         }
         return current;
     }
 
-    private SnapshotTaken writeNow() {
+    public synchronized boolean isWriting() {
+        return running != null && !running.isDone();
+    }
+
+    /** Finishes the current snapshot at full speed. */
+    public synchronized void hurry() {
+        pace.hurry();
+    }
+
+    private SnapshotTaken writeNow(SnapshotPace limit) {
         LocatedState captured = located.get();
         TermIndex position = SnapshotStore.lastEntryOf(captured);
         Path draft = store.draft(position);
         try {
-            long bytes = writeDraft(captured, draft);
-            SnapshotCodec.verify(
-                    captured.state(),
-                    SnapshotStore.read(draft, captured.state()).state());
+            long bytes = writeDraft(captured, draft, limit);
+            try (InputStream in = limit.applyTo(Files.newInputStream(draft))) {
+                SnapshotCodec.verify(
+                        captured.state(),
+                        SnapshotStore.read(in, position, captured.state()).state());
+            }
             if (store.publish(draft, position)) {
                 // The older snapshot is useful only with the log entries after it, so they are kept.
                 purge.purgeBelow(store.oldestIndex());
@@ -92,10 +109,10 @@ public final class SnapshotWriter implements AutoCloseable {
         }
     }
 
-    private long writeDraft(LocatedState captured, Path draft) throws IOException {
+    private long writeDraft(LocatedState captured, Path draft, SnapshotPace limit) throws IOException {
         Files.deleteIfExists(draft);
         try (FileChannel channel = FileChannel.open(draft, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            OutputStream out = new PeriodicSyncOutputStream(channel);
+            OutputStream out = limit.applyTo(new PeriodicSyncOutputStream(channel));
             SnapshotCodec.write(
                     captured.state(), new SnapshotCodec.Position(groupId, captured.term(), captured.index()), out);
             channel.force(true);

@@ -23,7 +23,10 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes snapshots when they are due or requested, and purges the log entries that they replace. Thread-safe. */
+/**
+ * Takes snapshots when they are due or requested, and purges the log entries that they replace. A snapshot is paced, unless a caller
+ * waits for it or it is {@linkplain SnapshotTrigger#isUrgent urgent}. Thread-safe.
+ */
 public final class SnapshotScheduler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotScheduler.class);
 
@@ -42,12 +45,11 @@ public final class SnapshotScheduler implements AutoCloseable {
     /**
      * Creates a scheduler; {@link #takeIfDue} has to be called regularly.
      *
-     * @param phase the position of this node in the snapshot cycle, see {@link SnapshotTrigger}
      * @param logFolder the folder with the segments of the log
      */
     public SnapshotScheduler(
             RaftOptions options,
-            double phase,
+            Supplier<SnapshotTrigger.Turn> turn,
             RegistryStateMachine stateMachine,
             SnapshotStore snapshots,
             Path logFolder,
@@ -59,32 +61,38 @@ public final class SnapshotScheduler implements AutoCloseable {
         this.logFolder = logFolder;
         this.log = log;
         this.trigger =
-                new SnapshotTrigger(options, phase, System::nanoTime, snapshots::latestIndex, snapshots::latestBytes);
+                new SnapshotTrigger(options, turn, System::nanoTime, snapshots::latestIndex, snapshots::latestBytes);
         this.writer = new SnapshotWriter(RaftGroupConfig.GROUP, stateMachine::located, snapshots, this::purge, metrics);
     }
 
-    /** Writes a snapshot, or joins the one that is being written. */
+    /** Writes a snapshot of the current state at full speed. One that is being written is finished first, and may be older. */
     public CompletableFuture<SnapshotTaken> take() {
-        trigger.onSnapshotStarted(stateMachine.located().index(), stateMachine.appliedBytes());
-        return writer.write();
+        long index = stateMachine.located().index();
+        return writeQuickly()
+                .thenCompose(
+                        taken -> taken.index() < index ? writeQuickly() : CompletableFuture.completedFuture(taken));
     }
 
-    /** Begins to write a snapshot that covers this applied entry. The one that is being written may be older. */
+    /** Begins to write a snapshot that replaces this applied entry. */
     public void takeThrough(long index) {
-        take().thenCompose(taken -> taken.index() < index ? take() : CompletableFuture.completedFuture(taken))
-                .exceptionally(failure -> {
-                    String problem = Failures.unwrap(failure).toString();
-                    if (failures.isDue("damaged entry")) {
-                        LOG.error("no snapshot replaces the damaged log entry {}: {}", index, problem);
-                    }
-                    return null;
-                });
+        take().exceptionally(failure -> {
+            String problem = Failures.unwrap(failure).toString();
+            if (failures.isDue("damaged entry")) {
+                LOG.error("no snapshot replaces the damaged log entry {}: {}", index, problem);
+            }
+            return null;
+        });
     }
 
     public void takeIfDue() {
-        LocatedState now = stateMachine.located();
-        if (trigger.isDue(now.index(), stateMachine.appliedBytes())) {
-            take().exceptionally(failure -> {
+        long index = stateMachine.located().index();
+        long bytes = stateMachine.appliedBytes();
+        if (writer.isWriting()) {
+            if (trigger.isUrgent(index, bytes)) {
+                writer.hurry();
+            }
+        } else if (trigger.isDue(index, bytes)) {
+            write().exceptionally(failure -> {
                 LOG.error(
                         "writing a snapshot failed and will be tried again: {}",
                         Failures.unwrap(failure).toString());
@@ -93,9 +101,20 @@ public final class SnapshotScheduler implements AutoCloseable {
         }
     }
 
+    private CompletableFuture<SnapshotTaken> write() {
+        trigger.onSnapshotStarted(stateMachine.located().index(), stateMachine.appliedBytes());
+        return writer.write();
+    }
+
+    private CompletableFuture<SnapshotTaken> writeQuickly() {
+        CompletableFuture<SnapshotTaken> snapshot = write();
+        writer.hurry();
+        return snapshot;
+    }
+
     /** Writes a snapshot if that shortens the next start, and waits for it for a short time. */
     public void takeBeforeStop() {
-        if (!trigger.shortensStart(stateMachine.located().index(), stateMachine.appliedBytes())) {
+        if (!writer.isWriting() && !trigger.shortensStart(stateMachine.located().index(), stateMachine.appliedBytes())) {
             return;
         }
         try {
