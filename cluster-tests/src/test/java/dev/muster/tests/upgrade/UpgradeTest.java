@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A rolling upgrade from an earlier release, a rollback, and a finished upgrade, under the load of clients of both
  * releases. From a release with a lower feature level, the upgrade also raises the level.
  */
-@Tag("integration")
+@Tag("system")
 @ExtendWith(ProcessLock.class)
 final class UpgradeTest {
     /** A long election timeout, so that a busy host causes no elections. Nodes detect a killed leader without it. */
