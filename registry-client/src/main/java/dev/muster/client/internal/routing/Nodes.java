@@ -38,6 +38,7 @@ public final class Nodes {
     long homeSinceNanos;
     String leader = "";
     String formerLeader = "";
+    long leaderReplacedNanos;
     long term;
     /** Whether the leader has failed this client since a node last named it. */
     boolean hasLeaderFailed;
@@ -178,6 +179,7 @@ public final class Nodes {
         boolean replaces = !leader.isEmpty() && !leader.equals(address);
         if (replaces) {
             formerLeader = leader;
+            leaderReplacedNanos = clock.getAsLong();
             avoid(formerLeader);
         }
         leader = address;

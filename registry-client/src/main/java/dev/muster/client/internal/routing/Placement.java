@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Moves streams that work: a busy session to the leader, views to a node with memory, and all to the home or back to the
- * first home. A stream moves only to a node that has just said that it serves. One probe runs at a time.
+ * first home. A stream moves only to a node that has just said that it serves. One such probe runs at a time.
+ *
+ * <p>All busy sessions lose their node with the leader, and their TLS handshakes would take longer than the election. So a busy
+ * session keeps a connection to a follower, which forwards to the successor, and follows that successor only after a random time.
  */
 final class Placement {
     private final Nodes nodes;
@@ -17,6 +20,7 @@ final class Placement {
     private final LongSupplier clock;
     private final Duration returnTime;
     private long askedNanos;
+    private long nextFollowerProbeNanos;
     private long nextCapacitySearchNanos;
     /** The route of the running probe. */
     @Nullable
@@ -28,7 +32,18 @@ final class Placement {
         this.clock = clock;
         this.returnTime = Duration.ofNanos(random.nextLong(Times.MIN_RETURN.toNanos(), Times.MAX_RETURN.toNanos()));
         this.askedNanos = clock.getAsLong();
+        this.nextFollowerProbeNanos = askedNanos;
         this.nextCapacitySearchNanos = askedNanos;
+    }
+
+    /** Returns the address for the next stream of a busy session. */
+    String ofBusySession() {
+        return isLeaderNew() && !nodes.wasJustDeposed(nodes.home()) ? nodes.home() : nodes.leaderOrHome();
+    }
+
+    private boolean isLeaderNew() {
+        return !nodes.formerLeader.isEmpty()
+                && clock.getAsLong() - nodes.leaderReplacedNanos < returnTime.toNanos() / Times.RETURN_TO_FOLLOW;
     }
 
     void check(Traffic stream, boolean busy) {
@@ -37,6 +52,13 @@ final class Placement {
             return;
         }
         boolean toLeader = busy && nodes.isUsable(nodes.leader);
+        if (toLeader && isLeaderNew()) {
+            return;
+        }
+        if (toLeader && from == nodes.route(nodes.leader)) {
+            keepFollowerConnected();
+            return;
+        }
         boolean atHome = from == nodes.route(nodes.home());
         Route to = nodes.route(toLeader ? nodes.leader : atHome ? nodes.firstHome : nodes.home());
         long now = clock.getAsLong();
@@ -60,6 +82,17 @@ final class Placement {
                 stream.restart.run();
             }
         });
+    }
+
+    /** The follower is the node that a {@link Search} asks first. A connection without calls would be closed. */
+    private void keepFollowerConnected() {
+        String follower = nodes.home().equals(nodes.leader) ? nodes.nextAfter(nodes.leader) : nodes.home();
+        long now = clock.getAsLong();
+        if (!follower.equals(nodes.leader) && now - nextFollowerProbeNanos >= 0) {
+            nextFollowerProbeNanos = now + Times.SETTLING.toNanos();
+            Route route = nodes.route(follower);
+            actions.probe(route, report -> giveUpIfUnreachable(route, report));
+        }
     }
 
     /** The working stream stays until a node is found: if all nodes are full, its views might not be admitted again. */
@@ -98,6 +131,10 @@ final class Placement {
 
     private void probed(Route route, Report report) {
         target = null;
+        giveUpIfUnreachable(route, report);
+    }
+
+    private void giveUpIfUnreachable(Route route, Report report) {
         if (report.state() == Report.State.UNREACHABLE) {
             nodes.giveUp(route);
         }

@@ -84,7 +84,7 @@ public final class Router {
     /** Selects the route for the next stream of the session. */
     public Route routeSession(Traffic traffic) {
         session = traffic;
-        return route(session, rate.isBusy() ? nodes.leaderOrHome() : nodes.home());
+        return route(session, rate.isBusy() ? placement.ofBusySession() : nodes.home());
     }
 
     /** The leader has answered the hello. Its term counts even if it is lower: another cluster has other terms. */

@@ -47,12 +47,15 @@ public final class Times {
 
     public static final Duration MAX_STAY = Duration.ofSeconds(75);
     public static final Duration SLOW_KEEP_ALIVE = Duration.ofSeconds(1);
-    /** A working stream follows a home that has not changed for this time. */
+    /** A working stream follows a home that has not changed for this time. Also the pause between probes that keep a connection open. */
     public static final Duration SETTLING = Duration.ofSeconds(5);
     /** A client returns to its first home after a random time, so that a fleet spreads again. */
     public static final Duration MIN_RETURN = Duration.ofMinutes(1);
 
     public static final Duration MAX_RETURN = Duration.ofMinutes(10);
+    /** That random time, divided by this number, passes before a busy session follows a new leader: 1.5 to 15 s. */
+    public static final int RETURN_TO_FOLLOW = 40;
+
     /** The window in which requests make a session busy, and how long it then stays busy. */
     public static final Duration BUSY_WINDOW = Duration.ofSeconds(2);
 

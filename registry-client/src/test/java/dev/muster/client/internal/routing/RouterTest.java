@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.client.internal.routing;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.client.internal.mapping.ErrorMapper;
@@ -219,6 +221,79 @@ final class RouterTest {
         router.keepAliveAnswered(Duration.ofMillis(1));
         assertThat(streams).doesNotHaveDuplicates().extracting(Route::address).containsExactly(A, A);
         assertThat(closed).containsExactly(old);
+    }
+
+    @ParameterizedTest
+    @CsvSource({A + "," + B + "," + A, B + "," + A + "," + A})
+    void busySessionKeepsAFollowerConnectedAndUsesOnlyThatConnectionInAFailover(
+            String home, String second, String follower) {
+        router = router(home, second, C);
+        follow(B, 1, A, B, C);
+        openBusySession();
+        for (int i = 0; i < 3; i++) {
+            probed.clear();
+            pass(Times.SETTLING);
+            keepAlive();
+            keepAlive();
+            assertThat(probed).extracting(Route::address).containsExactly(follower);
+        }
+        Route connected = probed.get(0);
+        streams.clear();
+
+        reports.remove(B);
+        follow(C, 2, A, C);
+        waitFor(Times.STEP.multipliedBy(3));
+        router.sessionAccepted(connected, C, 2);
+        router.served(session);
+        keepAlive();
+
+        assertThat(streams).containsExactly(connected);
+        assertThat(probed).extracting(Route::address).doesNotContain(C);
+
+        pass(Times.MIN_RETURN.dividedBy(Times.RETURN_TO_FOLLOW));
+        keepAlive();
+
+        assertThat(streams).extracting(Route::address).containsExactly(follower, C);
+    }
+
+    @Test
+    void quietSessionHasOneConnection() {
+        router = router(B, A, C);
+        follow(B, 1, A, B, C);
+        openSession();
+
+        pass(Times.SETTLING);
+        keepAlive();
+
+        assertThat(probed).isEmpty();
+    }
+
+    /** That node is probably stopping. */
+    @Test
+    void busySessionWhoseHomeHasHandedOverGoesToTheSuccessorAtOnce() {
+        router = router(B, A, C);
+        follow(B, 1, A, B, C);
+        openBusySession();
+
+        name(C, 2);
+
+        assertThat(router.routeSession(session).address()).isEqualTo(C);
+    }
+
+    private void openBusySession() {
+        openSession();
+        router.requestsAnswered(RequestRate.BUSY_REQUESTS);
+        keepAlive();
+        Route leader = streams.get(streams.size() - 1);
+        assertThat(leader.address()).isEqualTo(B);
+        router.heard(leader);
+        router.sessionAccepted(leader, B, 1);
+    }
+
+    private void keepAlive() {
+        router.keepAliveAnswered(Duration.ofMillis(1));
+        answers.forEach(Runnable::run);
+        answers.clear();
     }
 
     private Route openSession() {
