@@ -3,6 +3,36 @@
  * The registry as a pure function: it maps a state and a command to the next state, a result and events. This package
  * and its subpackages use no clock, thread, file, network or randomness. This package has the state and its limits;
  * {@link dev.muster.core.apply.Registry} changes the state.
+ *
+ * <h2>The size of the state</h2>
+ *
+ * <p>Each part of the state keeps the sum of its estimated sizes ({@code HeapBytes}), so
+ * {@code RegistryState#usedBytes} needs no iteration. After an operation, {@code QuotaGate#check} compares the draft
+ * with the {@code Quota} and rejects growth. A command that makes a revision then trims events and tombstones to their
+ * shares. The sizes decide outcomes, so they are frozen with their feature level. {@code StateSizeTest} compares them
+ * with the real objects.
+ *
+ * <p>The catalog derives {@code NamespaceSizes}. {@code NamespaceGate} compares them with the quotas and the baseline
+ * in {@code NamespaceShares}, which level 6 adds to the snapshot. The baseline is an earlier version of that persistent
+ * map, so taking it copies nothing.
+ *
+ * <p>Nodes tell their heaps in their status, and on the leader {@code DefaultQuota#run} proposes {@code SetQuota}.
+ * While the state has no quota, {@code LeaderQuota#submit} refuses growth before the log.
+ *
+ * <h2>The size of the history</h2>
+ *
+ * <p>History has shares beside the quota:
+ *
+ * <ul>
+ *   <li><b>Removed instances</b> may take a sixteenth of the quota, and the part of the quota that is not used.
+ *   <li><b>Settled ranges in the ledgers of keyspaces</b> may take 1/64 of the quota, and what data and removed
+ *       instances leave. The longest ledgers are shortened first; their counts stay.
+ *   <li><b>Dead services (docs/reference/fleet.md#how-long-a-loss-counts)</b> may take 1/32 of the quota, out of the
+ *       share of removed instances.
+ *   <li><b>Events in memory</b> may take a sixteenth of the quota. Older events are read from the event files.
+ *   <li><b>Results of automatic keys (docs/reference/java.md#retries-of-direct-writes)</b> may take 1/32 of the quota.
+ *       A registration counts about 230 bytes, so a quota of 64 MiB has room for about 9,000.
+ * </ul>
  */
 @NullMarked
 package dev.muster.core;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Takes one cluster, and clients in all languages, through each {@link Case}. See docs/internals/network-tests.md. */
+/** Takes one cluster, and clients in all languages, through each {@link Case}. See the package comment. */
 @Tag("nightly")
 @Tag("timed")
 @ExtendWith(ProcessLock.class)

@@ -1,8 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The HTTP port of a node: the JSON API, probes and metrics. {@link dev.muster.server.http.HttpPort} opens it, {@link
- * dev.muster.server.http.ApiRoutes} has all calls of the API. Each of them calls a service of the client port within the
- * process, so forwarding, permissions, limits and errors exist once.
+ * The HTTP port of a node: the JSON API, probes and metrics. {@link dev.muster.server.http.HttpPort} opens it,
+ * {@link dev.muster.server.http.ApiRoutes} has all calls of the API. Each of them calls a service of the client port
+ * within the process, so forwarding, permissions, limits and errors exist once.
+ *
+ * <h2>The console</h2>
+ *
+ * <p>The console uses only the HTTP API. Its files are in
+ * {@code registry-server/src/main/resources/dev/muster/server/web}. They are plain ES modules without a build step;
+ * {@code app.js} is the start. Their types are in comments and in {@code types.d.ts}. Preact and htm are copies of the
+ * published files. The security policy of the page forbids inline scripts, inline styles and other hosts.
+ *
+ * <p>These are the directories:
+ *
+ * <ul>
+ *   <li>{@code frame}: the menu, the line at the top, the theme, the question for a token.
+ *   <li>{@code pages}: one module for each page.
+ *   <li>{@code parts}, {@code charts}: tables, fields, dialogs; strips, lanes, the diagram of the nodes.
+ *   <li>{@code data}: calls of the API, and what their answers mean.
+ *   <li>{@code base}: URLs, texts, order, the clock.
+ * </ul>
+ *
+ * <p>An update of an instance always names the revision that the user saw. Without it, the registry could take the
+ * update for one of the process, and a drain would end with the next registration.
+ *
+ * <p>The package {@code dev.muster.tests.console} in {@code cluster-tests} tests the pages, and takes their pictures.
  */
 @NullMarked
 package dev.muster.server.http;

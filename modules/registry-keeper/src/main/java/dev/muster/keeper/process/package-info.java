@@ -2,6 +2,10 @@
 /**
  * Linux processes: starts them so that they outlive the keeper, identifies them by process id and start time, sends
  * signals and interprets exit codes. Start here: {@link dev.muster.keeper.process.Launcher}.
+ *
+ * <p><b>Processes are independent of the keeper.</b> {@code Launcher#start} gives each its own session and files for
+ * its output. The unit's file identifies the process by id, start time and boot. A mark in its environment finds a
+ * process that was started just before the keeper died ({@code Processes#findMarked}), so nothing is started twice.
  */
 @NullMarked
 package dev.muster.keeper.process;

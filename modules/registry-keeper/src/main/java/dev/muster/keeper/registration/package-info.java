@@ -2,6 +2,12 @@
 /**
  * Registers units in the registry. The desired state is set without blocking, and applied as soon as the registry is
  * reachable. Start here: {@link dev.muster.keeper.registration.UnitRegistrations}.
+ *
+ * <p><b>Registrations have no gap.</b> The next keeper continues each registration with its claim
+ * ({@code Registration#claim}): same incarnation, new lease. The keeper therefore never closes its client.
+ *
+ * <p><b>The registry is never waited for.</b> The newest wanted registration of each unit is submitted when a node
+ * serves.
  */
 @NullMarked
 package dev.muster.keeper.registration;

@@ -2,6 +2,11 @@
 /**
  * What concerns several units of a host: their table, the order of their deployments, and the shutdown. Start here:
  * {@link dev.muster.keeper.rollout.Rollout}.
+ *
+ * <p>{@code Startup} reads the manifests when the keeper starts.
+ *
+ * <p><b>A rollout is not stored.</b> {@code Rollout} goes through the units, and each unit stores its own deployment
+ * and the file that it withholds. A keeper that starts therefore begins no deployment that nobody watches.
  */
 @NullMarked
 package dev.muster.keeper.rollout;

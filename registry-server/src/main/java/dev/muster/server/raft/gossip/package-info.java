@@ -1,5 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Pings and notices between the Raft ports of the members, outside the messages of Raft. */
+/**
+ * Pings and notices between the Raft ports of the members, outside the messages of Raft.
+ *
+ * <p>Views of peers, turns in an election, complaints and notices of congestion are pings with a {@code PingTopic}.
+ * Nodes up to 0.5.0 refuse these, and a refusal is no evidence. Entries for such a follower have a reply timeout of
+ * 60 s. Such a leader never sends frequent heartbeats, so followers expect them only from feature level 6 on.
+ */
 @NullMarked
 package dev.muster.server.raft.gossip;
 
