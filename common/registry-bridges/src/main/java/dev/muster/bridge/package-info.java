@@ -1,7 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What all bridges share. A bridge answers clients of another registry from the state of this node, and changes the registry by
- * calls of its API. Start with {@link dev.muster.bridge.BridgeCaller}.
+ * What all bridges share. A bridge answers clients of another registry from the state of this node, and changes the
+ * registry by calls of its API. Start with {@link dev.muster.bridge.BridgeCaller}.
+ *
+ * <p>The node gives a bridge a {@code BridgeCaller} for each client, which applies access rules and limits
+ * ({@code LocalClients}). Bridges have no data of their own: what Eureka knows of an instance and this registry has no
+ * place for is one entry in the metadata of the instance ({@code EurekaEntry}). Clients that may see the same share
+ * long lists in the {@code BoundedCache} of the node; a list that is too long for it is streamed.
+ *
+ * <p>A TTL check of Consul is a second lease; when it has ended, {@code MissedChecks} submits {@code MarkDown}.
+ * {@code DiscoveryService} adds xDS to the client port, and sends each client what differs from its
+ * {@code ResourceSubscription}.
  */
 @NullMarked
 package dev.muster.bridge;

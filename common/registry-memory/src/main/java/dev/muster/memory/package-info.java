@@ -83,6 +83,16 @@
  *
  * <p>A node computes one state of the past at a time, and one explanation for each 128 MB of heap. Up to 64 of each
  * kind wait, and further ones get {@code UNAVAILABLE}.
+ *
+ * <h2>Answers are written from the state, within one budget</h2>
+ *
+ * <p>The state is immutable, so an answer can be written from it piece by piece. One budget for all protocols follows
+ * the size of the state, because separate bounds add up to more than the heap. It counts estimates: the measured heap
+ * includes garbage, and would refuse at random. One forgotten estimate would end a node, so a circuit breaker also
+ * measures, and sheds load shortly before the limit.
+ *
+ * <p>Rejected: pages for lookups (released clients expect whole lists); a limit on the size of answers (data that can
+ * be written but not read); a restart at the limit (the same clients would end the next node).
  */
 @NullMarked
 package dev.muster.memory;

@@ -4,6 +4,30 @@
  * facts and carries out the steps. Start with {@link dev.muster.planner.Planner}.
  *
  * <p>The package uses only the JDK, because a machine without Java sends just this jar to a host and plans there.
+ *
+ * <p>The script reaches the hosts over ssh, and {@code deploy/hosts/steps.sh} has its steps. {@code Membership} decides
+ * which node runs where, {@code Certificates} and {@code Renewal} what is issued and trusted, and {@code Restarts} the
+ * order.
+ *
+ * <ul>
+ *   <li>A plan can end with a question, such as which nodes serve. The script adds the answers and plans again
+ *       ({@code PlanBuilder#ask}).
+ *   <li>A host that could not be asked has no {@code Host} object, so no rule can take it for an empty one.
+ *   <li>Facts grow old, so each restart waits until another host sees a majority without the node
+ *       ({@code ClusterCheck#awaitSpare}).
+ *   <li>The script keeps no state. An interrupted command is planned again from the facts, which include the former
+ *       {@code peers} and a mark on the host.
+ * </ul>
+ *
+ * <h2>hosts.sh decides in Java and acts over ssh</h2>
+ *
+ * <p>A mistake about majorities, members or CAs stops a cluster. A pure planner can be tested with thousands of random
+ * faults in seconds, and its plan is the output of {@code --dry-run}. Revisit when most clusters run under an
+ * orchestrator.
+ *
+ * <p>Rejected: instructions only (many steps on each host); a playbook (for one tool only); decisions in bash (untyped,
+ * slow to test); ssh from Java (needs a JDK on the operator's machine); a plan as shell code (text from hosts would run
+ * beside the key of the CA).
  */
 @NullMarked
 package dev.muster.planner;

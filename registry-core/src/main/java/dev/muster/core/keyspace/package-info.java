@@ -1,6 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Keyspaces, which issue every number once, and their ledgers. Start with {@link dev.muster.core.keyspace.Keyspace}.
+ *
+ * <p>{@code KeyspaceChanges#next} issues a key set: a range that is committed before the reply. The high-water mark
+ * never falls. A session holds at most 16 sets of a keyspace. {@code KeyspaceChanges#sessionEnded} marks the sets of an
+ * expired session as lost. Without a reserve, the Java client therefore uses a set only while its session is certainly
+ * alive. A reserve is taken outside the session, and counts as issued at once.
+ *
+ * <p>After a restore {@code core.keyspace.Keyspace#recover} closes narrow keyspaces until
+ * {@code KeyspaceLifeCycle#resume}. A keyspace with a rate stays below its {@code Ceiling}, which depends only on the
+ * leader's time stamp, so all backups agree on it. {@code RestoredKeyspaces#continueAll} moves the mark to the ceiling
+ * of 5 s later. The ceiling itself stays, so the next restore is safe, too. No change lowers a mark or a ceiling.
+ *
+ * <p>Commands and the console derive warnings from the list of keyspaces, which checks permissions. The public status
+ * of a node has none, and {@code KeyspaceGauges} only counts.
  */
 @NullMarked
 package dev.muster.core.keyspace;

@@ -1,5 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Services, hosts and their losses for operators, derived on demand from the state and the events. Start with {@link Fleet}. */
+/**
+ * Services, hosts and their losses for operators, derived on demand from the state and the events. Start with
+ * {@link Fleet}.
+ *
+ * <p>For the fleet calls (docs/reference/fleet.md), {@code server.fleet.Fleet#read} combines one state with the events
+ * up to that state. {@code Losses} follow from them. {@code Replacements} pairs them with new instances.
+ * {@code OutageChanges} keeps the last loss of each dead service in the state, from level 6 on.
+ *
+ * <h2>Losses are derived from events on demand</h2>
+ *
+ * <p>Writes and idle nodes pay nothing, and the fleet calls (docs/reference/fleet.md) work at each feature level and
+ * without a majority. An acknowledgement is an event, so all operators see it. Plain {@code muster services ls} omits
+ * dead services: scripts take each row for a registered one.
+ *
+ * <p>Rejected: all losses in the state (a cost for each write; it has only the last one of a dead service, which must
+ * outlast the events); tombstones (they have no time, cause or host).
+ */
 @NullMarked
 package dev.muster.server.fleet;
 

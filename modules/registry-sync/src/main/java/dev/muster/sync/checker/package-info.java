@@ -1,7 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The decisions of a checker. Only {@link dev.muster.sync.checker.RunningChecker} has threads and a clock; all times are milliseconds
- * since its start. Start here: {@link dev.muster.sync.checker.Checker}.
+ * The decisions of a checker. Only {@link dev.muster.sync.checker.RunningChecker} has threads and a clock; all times
+ * are milliseconds since its start. Start here: {@link dev.muster.sync.checker.Checker}.
+ *
+ * <p>In a checker (docs/using/checks.md), {@code ServiceFollower} has views of the services, and {@code Group#roles}
+ * names the first and the second checker of each instance by rendezvous hashing. So there is no leader and no call
+ * between checkers; the first asks the second by writing a result.
+ *
+ * <p>A {@code CheckCycle} submits probes to the {@code ProbeQueue}, which applies the {@code AllowList}, the limits and
+ * the timeouts. After each probe {@code CheckEvaluation#decide}, a pure function, says what to write. A waiting time
+ * ends with another probe, never with a write. All of it runs on one thread, with a tick of 100 ms.
+ * {@code ResultWriter} names the expected revision, so a delayed result cannot end a drain.
  */
 @NullMarked
 package dev.muster.sync.checker;

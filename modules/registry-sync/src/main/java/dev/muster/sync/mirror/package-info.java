@@ -1,5 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Copies the services of other sites into the local registry, and lets local services fail over to them. Start with {@code Mirror}. */
+/**
+ * Copies the services of other sites into the local registry, and lets local services fail over to them. Start with
+ * {@code Mirror}.
+ *
+ * <p>A mirror (docs/operating/sites.md) stores nothing. Each process follows all clusters ({@code FollowedCluster});
+ * the one with the lock writes ({@code Tenure}). It runs on one thread with a tick of 50 ms, and in the simulation.
+ *
+ * <ol>
+ *   <li>A new list, or the passing of a time, marks a local service.
+ *   <li>{@code sync.mirror.Source#wanted} says which copies it should have: by the list of the site, or without contact
+ *       those that are listed. For a service with a rule, {@code sync.mirror.Failovers#wanted} and {@code Offer#choose}
+ *       select among them.
+ *   <li>{@code ServiceWriter} compares with the {@code Reconciler} of {@code muster apply}, writes the difference,
+ *       waits until its view shows that, and compares again.
+ * </ol>
+ *
+ * <p>Copies have the lease of the mirror's session, whose ttl is {@code stale}. Another lease is a difference, so a
+ * successor registers each copy again with its incarnation. The lock fences nothing: a late write of a predecessor is
+ * one more difference.
+ *
+ * <p>An {@code Origin} hides the kind of a site. For Kubernetes, {@code NamespaceFollower} lists and watches, and
+ * {@code ServicePods} turns slices into instances.
+ *
+ * <h2>Failover between sites is a write</h2>
+ *
+ * <p>Lookups, watches, bridges and released clients each choose instances themselves. A registration reaches all of
+ * them, and is in the event log. The price is a moment with an empty list.
+ *
+ * <p>Rejected: failover at each read; waiting for an empty list (the expiry budget holds dead instances for a minute).
+ */
 @NullMarked
 package dev.muster.sync.mirror;
 

@@ -88,6 +88,14 @@
  * <p>Rejected: a standing second connection (twice the connections for a rare event); a move as soon as any other node
  * answers (each pause of a node would move its writers); keep-alive pings of gRPC (they do not show whether a node can
  * forward).
+ *
+ * <h2>A Java client has one home node</h2>
+ *
+ * <p>A new connection costs a node far more than a new stream. So a client keeps one connection across changes of the
+ * leader, and only the clients of a lost node connect anew. The price: a follower forwards the renewals of its clients.
+ *
+ * <p>Rejected: all sessions at the leader (two connections for most clients, and a new one for each at a failover); a
+ * leader that clients remember across a restart (less work in all, but more for the busiest node).
  */
 @NullMarked
 package dev.muster.client.internal.routing;
