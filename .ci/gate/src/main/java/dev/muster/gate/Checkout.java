@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 /** The sources of the project. All paths are relative to its top directory. */
 record Checkout(Path root) {
     private static final Set<String> NO_SOURCES = Set.of("target", ".git", ".idea", "node_modules");
-    private static final Pattern GUARANTEE = Pattern.compile("(?ms)^(\\d+)\\. .*?(?=^\\S|\\z)");
+    private static final Pattern GUARANTEE = Pattern.compile("(?m)^(\\d+)\\. ");
+    private static final Pattern TESTS_OF_GUARANTEE = Pattern.compile("(?m)^\\| (\\d+)\\. .*");
     private static final Pattern NAMED_TEST = Pattern.compile("`(\\w+#\\w+)`");
 
     /** Returns the files whose names match, without those in nested directories of tools and builds. */
@@ -68,16 +69,20 @@ record Checkout(Path root) {
                 .toList();
     }
 
-    /** Returns the tests that the manual names for each guarantee, as {@code Class#method}. */
+    /** Returns the tests that the manual names for each guarantee, as {@code Class#method}. The set may be empty. */
     Map<Integer, Set<String>> guarantees() {
         Map<Integer, Set<String>> tests = new TreeMap<>();
         GUARANTEE
                 .matcher(read("docs/guarantees.md"))
                 .results()
-                .forEach(item -> tests.put(
-                        Integer.valueOf(item.group(1)),
+                .forEach(item -> tests.put(Integer.valueOf(item.group(1)), Set.of()));
+        TESTS_OF_GUARANTEE
+                .matcher(read("docs/internals/testing.md"))
+                .results()
+                .forEach(row -> tests.put(
+                        Integer.valueOf(row.group(1)),
                         NAMED_TEST
-                                .matcher(item.group())
+                                .matcher(row.group())
                                 .results()
                                 .map(test -> test.group(1))
                                 .collect(Collectors.toSet())));

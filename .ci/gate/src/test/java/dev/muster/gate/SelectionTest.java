@@ -4,9 +4,14 @@ package dev.muster.gate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class SelectionTest {
     private static final Checkout PROJECT =
@@ -32,6 +37,15 @@ final class SelectionTest {
         assertThat(selected("nightly")).hasSameSizeAs(TESTS);
         assertThat(selected("system", "keeper")).isNotEmpty().noneMatch(test -> test.startsWith("FaultyDiskTest#"));
         assertThatThrownBy(() -> selected("system", "keper")).hasMessageContaining("keeper");
+    }
+
+    @Test
+    void guaranteeWithoutARowInTheTableHasNoTests(@TempDir Path root) throws IOException {
+        Files.createDirectories(root.resolve("docs/internals"));
+        Files.writeString(root.resolve("docs/guarantees.md"), "1. Writes stay.\n2. Reads are current.\n");
+        Files.writeString(root.resolve("docs/internals/testing.md"), "| 1. writes | `A#b`, `C#d` |\n`E#f`\n");
+
+        assertThat(new Checkout(root).guarantees()).isEqualTo(Map.of(1, Set.of("A#b", "C#d"), 2, Set.of()));
     }
 
     @Test
