@@ -9,6 +9,33 @@
  *
  * <p>Rejected: Jepsen (another language and five machines); one model of the whole registry (exponential); network
  * namespaces (need root).
+ *
+ * <h2>Clients and faults</h2>
+ *
+ * <p><b>Clients</b> have a timeout of half a second, so many calls end with an unknown outcome. Writers compete for
+ * three instances, readers ask one node each, others take numbers, keep leases alive and fall silent, or follow
+ * watches.
+ *
+ * <p><b>Faults</b> last 0.7 to 1.7 s, and those of the network until they have hit a message. Each has to show an
+ * effect, or the run fails.
+ *
+ * <p><b>Liveness.</b> A fault of processes or network that leaves a connected majority at full speed lasts until a new
+ * write is acknowledged. After 6 s without one, the run fails. On an overloaded machine, {@code Liveness} stretches
+ * that bound, up to three times. {@code SilentFaultsTest} has short runs that a mutant can name.
+ *
+ * <p>These are the kinds of faults:
+ *
+ * <ul>
+ *   <li><b>Processes:</b> kill the leader, a follower, a majority, all; pause; stop in order; take away CPU, files or
+ *       memory.
+ *   <li><b>Network:</b> isolate a node from the others while clients reach it; lose one direction, packets or replies;
+ *       delay; reset connections; leave each of five nodes only its two neighbours.
+ *   <li><b>Silent faults:</b> a host that completes no TCP handshake; one dead connection, also that of the entries;
+ *       large entries that are lost; one blocked port, also the leader's client port.
+ *   <li><b>Clock:</b> move the leader's wall clock by two hours and back.
+ *   <li><b>Disks:</b> empty a disk, tear the last log entry, flip a bit, empty the vote file, remove the log; lose
+ *       power, fail or delay fsync, fill the disk.
+ * </ul>
  */
 @NullMarked
 package dev.muster.testing.chaos;

@@ -2,6 +2,11 @@
 /**
  * Tests of the clients for Java, Python and Node.js side by side. Start here:
  * {@link dev.muster.tests.languages.ScenariosTest}.
+ *
+ * <p>{@code PackagesTest} installs both packages and runs their tests and examples, among them event streams that are
+ * split and damaged by the seed in {@code TEST_SEED}. {@code EarlierNodesTest} uses them with a node of 0.3.0.
+ * {@code PackagesTest} also runs the programs of release 0.4.0 with today's packages. {@code ServersTest} runs
+ * gunicorn, Uvicorn and {@code node:cluster} under steady calls, replaces a worker, and stops the server.
  */
 @NullMarked
 package dev.muster.tests.languages;
