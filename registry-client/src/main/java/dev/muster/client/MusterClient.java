@@ -315,7 +315,8 @@ public interface MusterClient extends AutoCloseable {
      * Acquires a lock; see {@link #lock(LockRequest)}.
      *
      * @param name the name of the lock
-     * @param maxWait how long to wait while another process holds the lock; zero to try once
+     * @param maxWait how long to wait while another process holds the lock; zero to try once. After that time, the
+     *     exception names the holder
      */
     default MusterLock lock(String name, Duration maxWait) {
         return lock(LockRequest.of(name).maxWait(maxWait));

@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * ManagedChannelBuilder.forTarget("muster:///orders?authority=host")   // certificates contain the hosts of the instances
  * }</pre>
  *
+ * <p>In a selector, write a backslash, a space and {@code &} as {@code %5C}, {@code %20} and {@code %26}.
+ *
  * <p>The channel follows the registry: a new instance receives calls within milliseconds, and a draining one no further
  * calls. While no node of the registry is reachable, the channel uses the last known list, also after a time without calls. If
  * a service has no instance, calls fail at once and say so.

@@ -33,6 +33,10 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * <p>After each test, the {@link #client} is closed, which ends its registrations. The registry exists until the end of the
  * class. In a field that is not static, each test has its own registry.
  *
+ * <p>To test an outage of all nodes, call {@link #stop} and then {@link #restart}, which keeps the data. To test a
+ * killed process, use a client with {@code sessionTtl(Duration.ofSeconds(1))} in a process that the test kills. To test
+ * a replaced process, let a second client register the same id.
+ *
  * <p>The registry uses its own copies of Netty, gRPC and all other libraries. The versions of the test do not matter.
  * Thread-safe.
  */
