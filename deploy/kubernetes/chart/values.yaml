@@ -171,6 +171,8 @@ mirror:
   # A secret with the tokens and certificates for the other sites. Its keys become files beside sites.yaml.
   secret: ""
   # Whether the chart creates the roles for a site with "kubernetes: in-cluster", see docs/operating/pods.md.
+  # It gives the service account muster-mirror a Role with "list" and "watch" on endpointslices in each named namespace. A
+  # pattern for the namespace, such as "*/orders", needs a ClusterRole instead. With false, you grant these rights yourself.
   rbac: true
   # One is active.
   replicas: 2

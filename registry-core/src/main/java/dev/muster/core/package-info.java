@@ -33,6 +33,13 @@
  *   <li><b>Results of automatic keys (docs/reference/java.md#retries-of-direct-writes)</b> may take 1/32 of the quota.
  *       A registration counts about 230 bytes, so a quota of 64 MiB has room for about 9,000.
  * </ul>
+ *
+ * <h2>Reliable instances</h2>
+ *
+ * <p>{@code Reliability} says whether another instance serves. Without enough other reliable instances, maintenance
+ * asks, waits or refuses, and crash detection leaves the instance to its lease. A deployment, which counts the units of
+ * one keeper with their shared lease, does not stop the unit. {@code muster apply --prune} warns, and
+ * {@code --keep-services} refuses only if no other instance is {@code up}.
  */
 @NullMarked
 package dev.muster.core;
