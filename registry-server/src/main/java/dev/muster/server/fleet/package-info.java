@@ -16,6 +16,8 @@
  * <p>Rejected: all losses in the state (a cost for each write; it has only the last one of a dead service, which must
  * outlast the events); tombstones (they have no time, cause or host).
  *
+ * <h2>Search</h2>
+ *
  * <p>The search of the console ({@code Search}) lists the services that match, with the first three instances that it
  * has found in each. {@code orders/7f3a} finds a part of an id within a service, and an endpoint also finds the losses
  * of its host.

@@ -10,6 +10,8 @@
  * <p>Rejected: all events in the state (memory and snapshots grow); files as the truth (a failed disk would stop
  * apply); the Raft log with old snapshots as history (no outcomes, and purged at different times on each node).
  *
+ * <h2>Events and the past</h2>
+ *
  * <p>Events have cause, actor, time and a dense sequence number. The newest are in the state ({@code EventRing}).
  * {@code EventHistory} writes all of them to files on each node, fills gaps from other nodes
  * ({@code Backfill#fetchNextGap}), and cuts off damaged records ({@code Segment}). {@code Events/List} reads ring,

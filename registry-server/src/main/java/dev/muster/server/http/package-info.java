@@ -25,6 +25,14 @@
  * update for one of the process, and a drain would end with the next registration.
  *
  * <p>The package {@code dev.muster.tests.console} in {@code cluster-tests} tests the pages, and takes their pictures.
+ *
+ * <h2>HTTP calls go through the gRPC services</h2>
+ *
+ * <p>Each route calls a gRPC method within the process, so forwarding, permissions, limits and errors exist once. JSON
+ * and OpenAPI follow from the schema. The port uses Netty's codec; revisit for HTTP/2.
+ *
+ * <p>Rejected: Armeria (14 MB, a slower start, no transcoding of streams); protobuf's JSON form (64-bit numbers are
+ * strings, and requests nest).
  */
 @NullMarked
 package dev.muster.server.http;

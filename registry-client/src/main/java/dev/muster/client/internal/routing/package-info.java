@@ -77,7 +77,7 @@
  *   <li>At a shared address, further witnesses come more slowly while several handshakes are unanswered, or another
  *       node knows no leader either.
  *   <li>A connection that has never answered gets 1 s before the first probe. Each move without progress doubles the
- *       1 s of the table, up to 16 s.
+ *       1 s of the search, up to 16 s.
  *   <li>A session for which no caller waits searches only in the last 2.5 s of its lease. In a storm, a session waits
  *       6 s before it searches, except at the former leader.
  *   <li>A timer that fires late waits up to 0.1 s more, so that the client reads what arrived during its pause. If that

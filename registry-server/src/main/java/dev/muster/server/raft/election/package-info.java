@@ -8,7 +8,7 @@
  *   <li>The leader's port closes a connection, and refuses a new one ({@code LeaderLivenessProbe}): after a few
  *       milliseconds.
  *   <li>A heartbeat is 40 ms overdue, and five TCP handshakes, 20 ms apart, get no answer ({@code SilentLeader},
- *       {@code TcpHandshakes}): after 0.2 s after recent writes, otherwise up to 0.4 s; plus round trips.
+ *       {@code TcpHandshakes}): 0.2 s after recent writes, otherwise up to 0.4 s; plus round trips.
  *   <li>The leader answers that it has stepped down ({@code SilentLeader}): after the same time.
  *   <li>The host completes a handshake, but the leader stays silent (Ratis, {@code SilentLeader}): after 0.5 to 1 s.
  * </ul>
