@@ -17,44 +17,13 @@ final class PagesTest {
     private static final int MAX_GUIDE_WORDS = 900;
     private static final int MAX_CELL_WORDS = 30;
     private static final int MAX_USING_WORDS = 9_000;
+    private static final int MAX_WHOLE_GUIDE_WORDS = 30_000;
+    private static final int MAX_INTERNALS_WORDS = 11_000;
     private static final Pattern HISTORY =
             Pattern.compile("(?i)\\blevel\\s+\\d|\\[feature\\s+level|(?<![\\d.])0\\.\\d+\\.0\\b(?!\\.\\d)");
 
-    /** The directories and files of the guide. Each of their pages has one task. */
-    private static final List<String> GUIDE = List.of(
-            "docs/using",
-            "docs/operating/backup.md",
-            "docs/operating/by-hand.md",
-            "docs/operating/certificates.md",
-            "docs/operating/checklist.md",
-            "docs/operating/console.md",
-            "docs/operating/convert.md",
-            "docs/operating/deploy-jar.md",
-            "docs/operating/drills.md",
-            "docs/operating/failback.md",
-            "docs/operating/hosts.md",
-            "docs/operating/install.md",
-            "docs/operating/keeper-deploy.md",
-            "docs/operating/keeper-examples.md",
-            "docs/operating/keeper-memory.md",
-            "docs/operating/keeper.md",
-            "docs/operating/kubernetes-backup.md",
-            "docs/operating/kubernetes.md",
-            "docs/operating/maintenance.md",
-            "docs/operating/members.md",
-            "docs/operating/memory.md",
-            "docs/operating/missing-instance.md",
-            "docs/operating/monitoring.md",
-            "docs/operating/network.md",
-            "docs/operating/pods.md",
-            "docs/operating/proxies.md",
-            "docs/operating/security.md",
-            "docs/operating/sharing.md",
-            "docs/operating/sites.md",
-            "docs/operating/standby.md",
-            "docs/operating/tls.md",
-            "docs/operating/troubleshooting.md",
-            "docs/operating/upgrade.md");
+    /** The directories of the guide. Each of their pages has one task. */
+    private static final List<String> GUIDE = List.of("docs/using", "docs/operating");
 
     private final List<Document> pages = Repository.files(".md").stream()
             .filter(file -> file.startsWith(Repository.path("docs")))
@@ -88,8 +57,21 @@ final class PagesTest {
 
     @Test
     void theGuideForDevelopersKeepsItsBudget() {
-        assertThat(below("docs/using").mapToInt(page -> words(page.text())).sum())
-                .isLessThanOrEqualTo(MAX_USING_WORDS);
+        assertThat(wordsBelow("docs/using")).isLessThanOrEqualTo(MAX_USING_WORDS);
+    }
+
+    /** The index, the tutorial, the concepts, the guarantees and the glossary count, too. */
+    @Test
+    void theWholeGuideKeepsItsBudget() {
+        int all = wordsBelow("docs");
+
+        assertThat(all - wordsBelow("docs/reference") - wordsBelow("docs/internals"))
+                .isLessThanOrEqualTo(MAX_WHOLE_GUIDE_WORDS);
+    }
+
+    @Test
+    void theInternalsKeepTheirBudget() {
+        assertThat(wordsBelow("docs/internals")).isLessThanOrEqualTo(MAX_INTERNALS_WORDS);
     }
 
     @Test
@@ -129,6 +111,10 @@ final class PagesTest {
 
     private Stream<Document> below(String path) {
         return pages.stream().filter(page -> page.file().startsWith(Repository.path(path)));
+    }
+
+    private int wordsBelow(String path) {
+        return below(path).mapToInt(page -> words(page.text())).sum();
     }
 
     /** Counts like {@code wc -w}. */

@@ -14,7 +14,7 @@ final class ReferencesTest {
 
     /** Documents about the code. Others may name types of other projects. */
     private static final Pattern ABOUT_CODE =
-            Pattern.compile("docs/internals/(?:code|design|decisions|keeper|memory|ratis|testing|threads)\\.md");
+            Pattern.compile("docs/internals/(?:code|design|decisions|ratis|testing)\\.md");
 
     private final List<Document> documents =
             Repository.files(".md").stream().map(Document::of).toList();
