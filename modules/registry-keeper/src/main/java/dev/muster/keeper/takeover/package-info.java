@@ -7,6 +7,8 @@
  * <p><b>A takeover freezes each directory before it reads it.</b> Once a directory is root's, open descriptors cannot
  * change its entries, so checks have no race. State goes into new files; logs and bundles are renamed. The marker is
  * outside, because the user could delete one inside.
+ *
+ * <p>{@code StateCheck} examines the state that the former keeper has left.
  */
 @NullMarked
 package dev.muster.keeper.takeover;
