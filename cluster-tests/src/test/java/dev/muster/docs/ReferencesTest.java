@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -15,6 +16,8 @@ final class ReferencesTest {
     /** Documents about the code. Others may name types of other projects. */
     private static final Pattern ABOUT_CODE =
             Pattern.compile("docs/internals/(?:code|design|decisions|ratis|testing)\\.md");
+
+    private static final Pattern CODE_TAG = Pattern.compile("\\{@code ([^{}\\n]+)}");
 
     private final List<Document> documents =
             Repository.files(".md").stream().map(Document::of).toList();
@@ -36,6 +39,24 @@ final class ReferencesTest {
                                 ABOUT_CODE.matcher(document.toString()).matches())
                         .flatMap(document -> Document.code(document.prose()).stream())
                         .filter(word -> TYPE_NAME.matcher(word).matches()))
+                .isNotEmpty()
+                .allMatch(names::contains, "is the name of a class, a message or a service");
+    }
+
+    /** The comments of packages explain mechanisms, and name classes that they cannot link to. */
+    @Test
+    void everyNameInTheCommentOfAPackageExists() {
+        String code = Repository.files("/package-info.java").stream()
+                .flatMap(file -> CODE_TAG.matcher(Repository.read(file)).results())
+                .map(tag -> "`" + tag.group(1) + "`")
+                .collect(Collectors.joining(" "));
+
+        assertThat(Document.references(code))
+                .isNotEmpty()
+                .allSatisfy(reference ->
+                        assertThat(problem(reference)).as(reference).isNull());
+        assertThat(Document.code(code))
+                .filteredOn(TYPE_NAME.asMatchPredicate())
                 .isNotEmpty()
                 .allMatch(names::contains, "is the name of a class, a message or a service");
     }
