@@ -32,6 +32,8 @@ import java.util.function.Supplier;
  * request is refused.
  *
  * <p>Thread-safe. The fields are confined to the loop.
+ *
+ * <p>It frees its memory 10 to 20 minutes after the last request. Each scrape of the metrics is such a request.
  */
 public final class Fleet {
     static final Duration KEEP = Duration.ofMinutes(10);

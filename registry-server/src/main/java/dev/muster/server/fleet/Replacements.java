@@ -17,6 +17,14 @@ import java.util.Optional;
  * Pairs instances that have left a service with new ones that serve in their place, one for one. A deployment can start the new one
  * first, and a killed process expires only after its ttl, so both orders occur. Instances that deregister take part, because their
  * successors must not settle the loss of another instance. Not thread-safe.
+ *
+ * <p>A new instance replaces an old one if it registers after the old one has expired or stopped serving. If it
+ * registers up to 10 minutes before that, it has to come more than a minute after the old one, or in the second half of
+ * the old one's life; otherwise they were started together. An instance that takes the place of one that has
+ * deregistered within 10 minutes succeeds that one, and replaces nothing. Neither do copies from other sites and
+ * instances in the namespace {@code muster}. A service that is shrunk by killing instances keeps its losses.
+ *
+ * <p>A node remembers the 10,000 instances that have changed last; 5,000 with a heap of 256 MB.
  */
 final class Replacements {
     /** How long a new instance waits for an old one to stop, and a deregistered one for its successor. */

@@ -1,5 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** One lane for each instance of a service, with its states and versions over time. */
+/**
+ * One lane for each instance of a service, with its states and versions over time.
+ *
+ * A page has 8 lanes, the lost, down and held ones first, each with the newest 200 states of the period. The arrows
+ * step from change to change.
+ */
 import { html } from '../base/html.js';
 import { sortedBy } from '../base/order.js';
 import { localTime, portion, timeOfDay } from '../base/text.js';

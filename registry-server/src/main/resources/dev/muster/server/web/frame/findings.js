@@ -1,5 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the line at the top says about nodes, services, sites, keyspaces and credentials. It is green only if all are well. */
+/**
+ * What the line at the top says about nodes, services, sites, keyspaces and credentials. It is green only if all are
+ * well.
+ *
+ * Slightly degraded services do not turn it yellow, unless instances are held, or a host has lost several and more than
+ * a tenth of its instances. It says if the node does not know all losses of the day.
+ */
 import { now } from '../base/clock.js';
 import { html } from '../base/html.js';
 import { WORST_FIRST, sortedBy } from '../base/order.js';

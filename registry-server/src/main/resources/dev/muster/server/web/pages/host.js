@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The instances of all services on one host, and those that it has lost. */
+/**
+ * The instances of all services on one host, and those that it has lost.
+ *
+ * It shows 1,000 instances and 1,000 losses, and only counts the held instances.
+ */
 import { html } from '../base/html.js';
 import { sortedBy } from '../base/order.js';
 import { currentRoute, link } from '../base/route.js';

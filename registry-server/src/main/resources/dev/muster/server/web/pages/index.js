@@ -1,5 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** All pages, and which URL leads to which. */
+/**
+ * All pages, and which URL leads to which.
+ *
+ * A page of a list has 50 services, hosts or checks, 10 keepers, or 1,000 locks. The page of a unit searches the newest
+ * 1,000 events of keepers, and each incident on another page links to it.
+ */
 import * as checks from './checks.js';
 import * as events from './events.js';
 import * as host from './host.js';

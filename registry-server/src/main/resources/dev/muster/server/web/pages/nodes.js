@@ -1,5 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The nodes of the cluster, what each reports, clients whose credentials expire, and changes of the leader. */
+/**
+ * The nodes of the cluster, what each reports, clients whose credentials expire, and changes of the leader.
+ *
+ * For each node it shows the role, why the node is unfit to lead, lag, disk time, version and certificate. While other
+ * data is grey because it is old, the states of the nodes keep their colours as long as they are current.
+ */
 import { now } from '../base/clock.js';
 import { html } from '../base/html.js';
 import { consoleAt, isProxied } from '../base/route.js';

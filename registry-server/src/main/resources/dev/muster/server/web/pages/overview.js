@@ -1,5 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What an operator needs first: totals, losses by cause, incidents, the worst services and hosts, and the nodes. */
+/**
+ * What an operator needs first: totals, losses by cause, incidents, the worst services and hosts, and the nodes.
+ *
+ * Its incidents are memory incidents, crash loops and failed deployments within a day. It lists the worst 100 causes of
+ * losses, and the first 100 maintenances, each with its reason, its actor, its end, and a button that ends it.
+ */
 import { html } from '../base/html.js';
 import { worstOf } from '../base/order.js';
 import { link } from '../base/route.js';

@@ -1,5 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** One service: its history, each instance, and why it is in lookups or not. Now or at a time in the past. */
+/**
+ * One service: its history, each instance, and why it is in lookups or not. Now or at a time in the past.
+ *
+ * It loads 400 instances, those in trouble first; a search covers all. It names the held instances, and lists the units
+ * with incidents like the overview.
+ */
 import { now } from '../base/clock.js';
 import { html } from '../base/html.js';
 import { count, hostAndPort, instanceName, localTime, number, shortName } from '../base/text.js';
