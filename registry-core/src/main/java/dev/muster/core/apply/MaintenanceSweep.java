@@ -16,6 +16,9 @@ import java.util.List;
  *
  * <p>An instance that is written in the meantime needs no sweep, because each write applies the maintenance of that moment. Used for
  * one {@link Draft}. Not thread-safe.
+ *
+ * <p>A command changes 50 instances, each with an event. So the start for a host with 1,000 instances delays other
+ * writes by less than 150 ms. For a host, the sweep examines all instances of the registry, 5,000 at a time.
  */
 final class MaintenanceSweep {
     private final Draft draft;

@@ -8,6 +8,12 @@ import dev.muster.core.lease.Leases;
 /**
  * Decides whether services can spare the instances that new maintenance would cover. The start and its preview both ask here. Immutable.
  *
+ * <p>It also judges services that the caller may not read. A suspected instance is down; one whose suspicion was lifted
+ * counts again, until its lease ends.
+ *
+ * <p>The condition is checked in one step, which delays other writes: with 100,000 services of two instances, on two
+ * CPUs, by 65 to 100 ms, and by 320 ms the first time after a start of the node.
+ *
  * @param running the maintenance before the start
  * @param keep how many serving instances each service has to keep
  */

@@ -27,6 +27,10 @@ import java.util.stream.Stream;
 /**
  * The other names under which instances are registered on a host. Immutable.
  *
+ * <p>The candidates are the hosts of {@code muster hosts ls}. A name that also leads to other hosts does not count. The
+ * resolver has 2 s for the warning, and {@code --timeout} with {@code --aliases}. Any error other than "no such name"
+ * is a missing answer.
+ *
  * @param hosts these names with their instances
  * @param unanswered for each name without an answer of the name service, that name with the reason
  */

@@ -25,6 +25,10 @@ import java.util.stream.Stream;
  * What the registry knows of the keeper of a host. A keeper shares its lease with its units, and reports the addresses of those with a
  * process. All names are {@linkplain RunningMaintenance#comparable comparable}. Immutable.
  *
+ * <p>A host denotes a keeper if it is the name of that keeper, or an address that only its units use. Finding the units
+ * takes one lookup for each service. Without {@code --aliases}, the command skips that above 2,000 services, and says
+ * so.
+ *
  * @param ids the names of the keeper, and of further ones that the names of the host denote
  * @param addresses those that these keepers report
  * @param reportsAddresses false for a keeper up to release 0.6.0

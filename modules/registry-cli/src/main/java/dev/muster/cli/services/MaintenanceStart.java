@@ -21,7 +21,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** One run of {@code muster maintenance start}. The preview only informs; the write carries the condition. Not thread-safe. */
+/**
+ * One run of {@code muster maintenance start}. The preview only informs; the write carries the condition. Not
+ * thread-safe.
+ *
+ * <p>A name that covers no instance is accepted with a warning, because instances may appear later. The command also
+ * warns if it replaces another reason or actor, or adds or removes the end. {@code --keep} and {@code --wait} make the
+ * start exclusive. Waiting callers have no order, and notice room within 2 s.
+ */
 final class MaintenanceStart {
 
     /** A mere warning must not delay the start for long. */

@@ -17,6 +17,11 @@ import java.util.stream.Collectors;
 /**
  * Decides which addresses of a keeper's units belong to maintenance of its host, and describes the units that remain. A wrong address
  * would drain another host, so one in doubt is only named. Not thread-safe.
+ *
+ * <p>Each host has loopback, the wildcard address and {@code localhost}. The program of a unit without a process may
+ * run on another host. An address that another keeper uses would drain the units of both. With an address in the
+ * running maintenance of another host, the end for one host would end both. The end for a host ends all addresses of
+ * its start, whatever has happened to the units since.
  */
 final class UnitCoverage {
     private static final int MAX_NAMED = 10;
