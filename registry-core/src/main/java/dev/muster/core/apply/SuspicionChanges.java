@@ -23,6 +23,11 @@ import java.util.Set;
  *
  * <p>A suspicion can be wrong. So after each command, no service has more suspected instances than serving ones: at least half of the
  * instances that would serve without suspicions do serve. One of them has to be an instance that callers can rely on.
+ *
+ * <p>Suspicions are lifted in the revision of the change that requires it. The limit counts the whole service, whatever
+ * the zones and selectors of callers are. A drain, maintenance, a status that somebody sets, and a new process with the
+ * same id also end a suspicion. Checkers ignore instances with a lease, so no {@code remove-after} follows. An instance
+ * that is suspected in a backup stays so after the restore, until its client registers it again or its lease ends.
  */
 final class SuspicionChanges {
     /** Keeps commands short. If none of so many serving instances is reliable, the service counts as having none. */

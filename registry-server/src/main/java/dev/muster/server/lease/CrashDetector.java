@@ -34,6 +34,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The end of a suspicion needs no memory of its start: whenever the state suspects a session that has a stream at this leader, the
  * leader clears the suspicion. Thread-safe; the work runs on the event loop.
+ *
+ * <p>While a client stays away, the same leader hides its instances again as soon as they serve and their service can
+ * spare them. After each false suspicion, the grace of that session becomes four times as long, for an hour, at the
+ * present leader.
  */
 public final class CrashDetector implements ReplicaListener {
     /** A timer that is later than this shows that the node was paused or overloaded, and may not have read the next hello yet. */

@@ -10,6 +10,10 @@ import java.util.List;
 /**
  * Decides whether expiries wait for a fleet of clients: for {@link ReturningSessions} after an election or the loss of a follower,
  * and at any time while many sessions renew late. Dead processes renew nothing, so they never look like a storm. Confined to the event loop.
+ *
+ * <p>With fewer than 100 sessions there is no storm. If 10,000 are missing, a new leader waits at least 50 s. Renewals
+ * are late after more than half of the lease time, and make a storm if 100 sessions renew late within 5 s. All these
+ * delays together end after 2 minutes. Meanwhile a node starts the newest connections first.
  */
 final class ReconnectStorm {
     private ReturningSessions returning;

@@ -13,6 +13,14 @@ import java.util.function.Consumer;
  * Decides which overdue leases stay after a {@link MajorityRestart}. The nodes may have new addresses, which clients learn only when
  * their DNS caches expire. Unlike a {@link ReconnectStorm}, the wait concerns only leases that no leader has seen renewed since,
  * and none that carries a lock. Confined to the event loop.
+ *
+ * <p>A lease or session under which a lock is registered directly does not wait, so its instances end with the lock.
+ * After a renewal, or with a new lease, the ordinary ttl and crash detection apply. When the leader keeps the first
+ * overdue lease, a node report says so. When the wait ends, the absent leases expire within the expiry budget.
+ *
+ * <p>A new leader continues the wait. If over 1,000 leases were absent, or the notices of the former leader were lost,
+ * it also waits for clients that had returned. Another restart of a majority begins a new wait. A leader that was
+ * restarted during three waits in a row does not wait, so a crash loop keeps no dead instance for ever.
  */
 final class RestartWait {
     /** After so many interrupted waits in a row, a node counts as crash-looping. Further waits would keep dead instances for ever. */
