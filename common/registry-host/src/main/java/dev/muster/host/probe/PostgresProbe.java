@@ -17,6 +17,11 @@ import javax.net.ssl.SSLException;
 /**
  * Begins a login to PostgreSQL, with TLS if the server offers it. The server looks at its own state before it asks for a password, so
  * the probe needs no credentials. Confined to the event loop.
+ *
+ * <p>It accepts any certificate. A server that refuses only this user, database or address passes. A standby without
+ * {@code hot_standby} is not serving. Neither is a server without a free connection, although {@code pg_isready}
+ * reports success. A server that has only the connections for superusers left passes, because it reports that shortage
+ * only after a login. A frozen server causes a timeout.
  */
 final class PostgresProbe extends ByteToMessageDecoder {
     private static final int SSL_REQUEST = 80_877_103;

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * How a probe uses TLS. It names the server as most callers do. The JDK alone would send no name without a dot, and would neither send
  * nor accept one with an underscore. Immutable.
  *
+ * <p>With a server name, or a host name with an underscore, each probe makes a full handshake. Other probes resume a
+ * TLS session for up to 60 s.
+ *
  * @param engines the source of engines, which decides which authorities are trusted
  * @param host the host of the target
  * @param serverName the name for SNI and in the certificate, if it is not the host; otherwise empty

@@ -19,6 +19,11 @@ import org.jspecify.annotations.Nullable;
  * Runs one check: waits, probes, and writes what the {@link CheckEvaluation} decides. Each write directly follows a probe, so nothing old is
  * ever written. Every checker of the group has a cycle for the check, also one without a role, so that a successor knows the past of
  * the instance. Confined to the loop.
+ *
+ * <p>A new check runs at once, and the first failed probe is retried after 1 s. An instance is down when two probes in
+ * a row of the second checker have failed, too. If the second checker overrules a failure, the result names both. A
+ * newly started checker counts {@code remove-after} from its own start. An instance that is drained just as
+ * {@code remove-after} removes it is still removed.
  */
 final class CheckCycle implements Runnable {
     private static final long REPEAT_MILLIS = 1_000;

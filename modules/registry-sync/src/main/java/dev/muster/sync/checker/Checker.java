@@ -26,6 +26,10 @@ import java.util.function.Supplier;
 /**
  * Runs its share of the checks of a group. It is an ordinary client, and learns of other checkers and their results only from the
  * registry. It ends with its client. Confined to the loop; it never blocks.
+ *
+ * <p>It looks for new services every 2 s. It stops probing within 8 s when it cannot reach the registry. When the node
+ * from which it reads hangs, it pauses for a few seconds, until it has failed over to another node.
+ * {@code muster doctor} and the alert report checks without a checker only after some seconds.
  */
 public final class Checker {
     private final String group;

@@ -11,6 +11,12 @@ import java.util.Optional;
 /**
  * Notices that most hosts have fallen silent together. The network of the checker is then the likelier cause, so it waits before it
  * sets them down. The wait ends by itself, and for one host with anything from it, also a refusal. Not thread-safe.
+ *
+ * <p>The hosts of a checker are those for which it is the first checker. Results wait if more than half of them have
+ * fallen silent within a minute, or if four have and no host answers any more. A waiting result is written at once, and
+ * {@code muster explain}, {@code muster status}, {@code muster doctor} and the console show it. If the second checker
+ * gets a refusal or an error from the target twice, the instance is down without the wait. If all checkers stop during
+ * the wait, mirrors keep counting the instance as unhealthy until a checker probes it again.
  */
 final class SilenceGuard {
     static final long HOLD_MILLIS = 60_000;

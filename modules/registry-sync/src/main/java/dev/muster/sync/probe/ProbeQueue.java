@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * Decides where a probe goes, when it starts, and when its time is over. Its timeout begins with its connection, and counts only time
  * in which this process runs. The caller bounds the queue: it submits one probe at a time for each check. Confined to the thread of the
  * transport.
+ *
+ * <p>So name resolution is not part of the timeout. The JVM caches addresses for 30 s.
  */
 public final class ProbeQueue {
     /** The pause between two calls of {@link #tick}. Each starts at most one probe for an address and port. */
