@@ -19,6 +19,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lists and watches the slices of one namespace, or of all. Only a whole list or an event changes what it knows; after a failure it lists again.
  * Confined to the thread that calls {@link #poll}, which never blocks.
+ *
+ * <p>It keeps one watch open, and asks for one slice every 5 s. A list that breaks off, takes over a minute, or is too
+ * large is not used at all; the next attempts follow with pauses of up to 10 s. It lists everything about every five
+ * minutes, which corrects the copies after a restore of etcd.
  */
 final class NamespaceFollower {
     static final long LIST_TIMEOUT_MILLIS = 60_000;

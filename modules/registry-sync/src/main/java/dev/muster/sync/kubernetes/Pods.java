@@ -21,7 +21,14 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The pods of one site. Each namespace is followed on its own, so one that fails stops no other. Confined to the thread that polls; never blocks. */
+/**
+ * The pods of one site. Each namespace is followed on its own, so one that fails stops no other. Confined to the thread
+ * that polls; never blocks.
+ *
+ * <p>While the API server or its etcd is away, the pods stay served as last seen, also if a mirror restarts or takes
+ * over. Of a Service with more than 16 ports, 16 are copied. Slices of the type {@code FQDN} are ignored. A name in a
+ * failover rule makes the site incomplete only while Kubernetes has that Service.
+ */
 public final class Pods {
     private final Map<String, NamespaceFollower> followers = new LinkedHashMap<>();
     private final SliceBudget budget;

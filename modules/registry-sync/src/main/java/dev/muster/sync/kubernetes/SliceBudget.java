@@ -3,7 +3,12 @@ package dev.muster.sync.kubernetes;
 
 import java.util.Optional;
 
-/** The heap that the slices of all sites may cost together. Thread-safe. */
+/**
+ * The heap that the slices of all sites may cost together. Thread-safe.
+ *
+ * <p>The dry run and the log warn from 80 %. Beyond the limit, no Service of the namespace that does not fit is
+ * updated; with a pattern for the namespace, no Service of the whole site.
+ */
 public final class SliceBudget {
     private static final int WARNING_PERCENT = 80;
     private static final String ADVICE = "select fewer Services, or raise -Xmx in MUSTER_JAVA_OPTS";

@@ -17,7 +17,15 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Decides which instances of other sites the local services should have. Not thread-safe. */
+/**
+ * Decides which instances of other sites the local services should have. Not thread-safe.
+ *
+ * <p>An id that would be too long is shortened, and ends with a hash. The mirror logs why a failover ends, and warns if
+ * the service is left without a serving instance.
+ *
+ * <p>A rule adds no pod whose address and port an own instance of the service has, even a draining one. The dry run and
+ * the log warn if the pods and the own instances of a service share no endpoint name.
+ */
 final class Failovers {
     static final ServiceName REPORTS = new ServiceName(SystemNames.NAMESPACE, Mirrors.FAILOVERS);
 

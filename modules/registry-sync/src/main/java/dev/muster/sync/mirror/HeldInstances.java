@@ -23,6 +23,9 @@ import java.util.stream.Collectors;
 /**
  * Finds the instances whose lease has expired, but which the expiry budget keeps listed. Views do not show that. Listings count them,
  * and a lookup of one instance tells it for its lease. Not thread-safe.
+ *
+ * <p>To find these instances and new services, a mirror polls the list of services once a second. If polls are slow,
+ * the interval grows up to 10 s.
  */
 final class HeldInstances {
     private static final int MAX_SEARCHES = 16;

@@ -26,6 +26,18 @@ import java.util.function.Supplier;
 /**
  * One process of a mirror. It follows all sites, and writes while it holds the lock. It stores nothing: the copies and reports in the
  * local registry are all that a successor needs. Confined to the thread that calls {@link #tick}, which never blocks.
+ *
+ * <p>The lock is {@code muster.mirror}, and the reports are the services {@code muster/mirror} and
+ * {@code muster/mirror.failover}. The commands, the console and the metrics read these three. The report of an
+ * unreachable site is down, which the top line of the console does not count as a service in trouble. An idle mirror
+ * creates no revisions.
+ *
+ * <p>The file of the active mirror decides, and the order of its sites; the mirror measures no latency. A mirror that
+ * stands by warns if its file lacks a site or a rule, and logs each affected service when it takes over. The copies in
+ * the namespaces of a deleted site expire within {@code stale} plus 65 s. The dry run and the mirror warn if a
+ * namespace for copies has local instances, or a failover rule, which would never apply. The dry run also warns of
+ * endpoints that do not answer and of patterns that match nothing, and refuses a file in which two site names lead to
+ * the same cluster.
  */
 public final class Mirror {
     public static final long TICK_MILLIS = 50;

@@ -17,6 +17,14 @@ import java.util.Set;
  *
  * <p>Only {@link #SERVICE} proves that a lease is a mirror's. The owner of an instance does not: if someone gave it to one instance of a
  * program by mistake, the mirror would remove all the others.
+ *
+ * <p>Each lease of a mirror has a marker instance in that service until the lease expires. A mirror that takes over,
+ * and the mirrors of other sites, read these markers.
+ *
+ * <p>If an update deletes {@code muster.owner} from a copy at one site, the mirror of another site can mistake that
+ * copy for an original, and copy it again, until the entry is restored. This happens only if the role of that mirror
+ * lacks {@code read:muster/mirror.lease}, or just after its start. While the entry is missing, {@code muster explain}
+ * does not show the instance as a copy.
  */
 final class MirrorLeases {
     /** A client does not tell the lease of its session. So each process registers an instance here. */

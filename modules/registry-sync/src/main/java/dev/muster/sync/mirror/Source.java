@@ -19,7 +19,15 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Decides which copies of one other site should be listed. Services have the names that they have there. Not thread-safe. */
+/**
+ * Decides which copies of one other site should be listed. Services have the names that they have there. Not
+ * thread-safe.
+ *
+ * <p>An error is never treated as an empty list. A site with a service that may not be read is incomplete until the
+ * copies of that service are removed. A mirror that starts while a site is unreachable counts {@code stale} from its
+ * own start. While the site is unreachable, the mirror repairs only the owner and the other {@code muster.*} entries of
+ * a changed copy.
+ */
 final class Source {
     /** A list that is older counts as no contact. A client needs up to 12 s to leave a node that hangs. */
     static final long CONTACT_MILLIS = 15_000;
