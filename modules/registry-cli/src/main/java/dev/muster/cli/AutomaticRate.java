@@ -11,7 +11,12 @@ import dev.muster.client.KeyspaceUpdate;
 import dev.muster.client.Keyspaces;
 import dev.muster.client.MusterException;
 
-/** Carries out {@code --rate auto}. A rate that a keyspace has already stays, whether it is higher or lower. Immutable. */
+/**
+ * Carries out {@code --rate auto}. A rate that a keyspace has already stays, whether it is higher or lower. Immutable.
+ *
+ * <p>A keyspace of 96 bits or more gets no rate. If the keyspace exists without a rate, {@code keys create} exits with
+ * 4, and {@code keys update} chooses one from the next number on.
+ */
 record AutomaticRate(Keyspaces keyspaces, Output output) {
     private static final String NEEDS_NONE =
             "a keyspace of 96 bits or more continues after a restore without a rate, so it gets no rate and no burst";

@@ -17,6 +17,10 @@ import java.util.OptionalLong;
  * Chooses the rate of {@code --rate auto}. The choice depends on nothing but the range and the burst, so a repeated command makes the
  * same one. It repeats the registry's rules for shares and for the default burst, which are frozen. Immutable.
  *
+ * <p>The choice is the highest of 10,000, 5,000, 2,000, 1,000, 500, 200 and 100 that keeps the ceiling below the
+ * maximum and below 2^53 for 100 years. If the start, the share or the next number is above 2^53, only the maximum
+ * counts. If not even 100 lasts, the error names the highest rate that lasts, or how long a rate of 1 does.
+ *
  * @param next the first number that is not issued yet
  * @param max the last number
  * @param burst empty for the default

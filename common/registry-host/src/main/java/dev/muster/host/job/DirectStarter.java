@@ -9,7 +9,12 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Starts the command as a child of the JVM, which passes on only the three standard descriptors. Not thread-safe. */
+/**
+ * Starts the command as a child of the JVM, which passes on only the three standard descriptors. Not thread-safe.
+ *
+ * <p>The command also gets a higher limit of open files and no SIGQUIT. An argument that is no valid UTF-8 is refused
+ * with exit code 3.
+ */
 final class DirectStarter implements Starter {
     private final List<String> command;
     private @Nullable Process process;

@@ -23,6 +23,10 @@ import java.util.stream.Stream;
  *
  * <p>The launcher sends lines: {@code started ID}, {@code ended}, and the names of the signals that it receives. If this process
  * ends with 0, the launcher ends with the code of the command.
+ *
+ * <p>The command gets its arguments byte for byte, also one that begins with an at sign, and also without {@code --}.
+ * It also inherits the locale and the ignored signals. The launcher starts the command only on Linux with Bash 4.4 or
+ * newer, and if the word {@code lock} is not in an argument file.
  */
 final class LauncherStarter implements Starter {
     static final String VARIABLE = "MUSTER_LOCK_LAUNCHER";

@@ -10,7 +10,12 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Lets a job run while a lock is held, and ends it before another process can acquire the lock. Use it once. */
+/**
+ * Lets a job run while a lock is held, and ends it before another process can acquire the lock. Use it once.
+ *
+ * <p>A daemon that the command has started keeps the lock. After 10 seconds, such processes are named on standard
+ * error. On Linux, the job is managed with {@code /proc} and {@code setsid}.
+ */
 public final class Supervisor {
     /** How a job has ended. */
     public enum Outcome {
