@@ -11,6 +11,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Selects instances by their metadata, version and zone, in the language of {@link LookupQuery#selector}. It works in this process, and
  * thus with nodes of any release. Immutable.
+ *
+ * <p>{@code version=2.1.0} and {@code version!=2.1.0} test a metadata entry named {@code version}, and not the field.
+ * Views, Spring and gRPC channels warn of such a condition, and lookups do so once for each client.
  */
 public final class InstanceSelector {
     private static final Logger LOG = LoggerFactory.getLogger(InstanceSelector.class);

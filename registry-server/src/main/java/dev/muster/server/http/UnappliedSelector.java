@@ -8,6 +8,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Warns once of a selector that a path for monitoring cannot apply. Release 0.5.0 has answered such requests, and a refusal would end the
  * monitoring of whoever sends them. Thread-safe.
+ *
+ * <p>{@code /metrics/services} says in its first line that it applies none. If a selector tests the metadata where it
+ * probably means the version or the zone, the node warns once, and the targets for Prometheus have the label
+ * {@code __meta_muster_selector_warning}.
  */
 final class UnappliedSelector {
     private static final Logger LOG = LoggerFactory.getLogger(UnappliedSelector.class);

@@ -20,7 +20,12 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code muster export}: prints instances as a file for {@code muster apply}. */
+/**
+ * {@code muster export}: prints instances as a file for {@code muster apply}.
+ *
+ * <p>If only one namespace is selected, the command notes that pruning with its output would remove the other
+ * namespaces of the owners. If it cannot print all, its exit code is not 0.
+ */
 @Command(
         name = "export",
         header = "Prints the instances without a lease as a file for apply.",

@@ -13,6 +13,10 @@ import java.util.stream.Collectors;
 /**
  * The instances of this keeper that are down only because they answer slowly. A route that has no other instance uses
  * them, so that calls wait instead of failing. No I/O; not thread-safe.
+ *
+ * <p>A busy unit leaves the route when another instance is up, when its probe fails in another way, and when it exits,
+ * is stopped, is drained, has the weight 0 or is in maintenance. A restarted keeper does not know why a unit was not
+ * ready. Until a probe shows more than a timeout, the unit counts as busy unless the route is already empty.
  */
 final class BusyInstances {
     private Set<InstanceKey> busy = Set.of();

@@ -27,6 +27,9 @@ import org.slf4j.LoggerFactory;
  * cause the rejection, so one bad host name does not block the other upstreams.
  *
  * <p>While the registry is unreachable, the files stay unchanged and their age grows. Confined to the keeper's event loop.
+ *
+ * <p>After a lost lease or a restore, a file changes only when the own ready units of that service are in the list
+ * again with their present ports, or after 10 s.
  */
 public final class Routes implements AutoCloseable {
     /** In place of an exit code: the reload command has succeeded, but the proxy has kept its configuration. */

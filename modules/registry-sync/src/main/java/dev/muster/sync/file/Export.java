@@ -28,6 +28,11 @@ import org.snakeyaml.engine.v2.common.NonPrintableStyle;
 /**
  * Turns listed instances into documents that {@link InstanceFiles} reads. Equal instances give equal texts. It takes all instances
  * before it writes the first, so a failed read leaves no part of a file. Immutable.
+ *
+ * <p>The instances are sorted, with one document for each owner. In JSON, the documents are in the array
+ * {@code documents}, which {@code muster apply} reads too. Texts such as {@code no}, {@code 12:30} and
+ * {@code 2026-12-28} have quotes, so that tools of YAML 1.1, such as Ansible and Helm, read the same values. A file
+ * cannot have the weight 0, an invalid check, or metadata that leaves no room for the owner; each causes a warning.
  */
 public final class Export {
     /** JSON has only one document in a text, so this key has the list of the {@link #documents}. */

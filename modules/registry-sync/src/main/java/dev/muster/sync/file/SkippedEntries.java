@@ -14,6 +14,10 @@ import java.util.stream.Stream;
 /**
  * Tells a misnamed or moved service file from what else a repository contains. An entry that cannot be examined may
  * declare instances. Stateless.
+ *
+ * <p>A file may declare instances if it has the key {@code instances} or a name such as {@code db.yaml.tmpl}, and a
+ * subdirectory if it has such a file. An entry cannot be examined if it is binary, unreadable, or larger than 1 MiB or
+ * 1,000 files. {@code .git}, documentation, pictures and the hidden directories of a mounted ConfigMap never count.
  */
 final class SkippedEntries {
     /** Version control, documentation, and the entries {@code ..NAME} with the files of a mounted ConfigMap. */

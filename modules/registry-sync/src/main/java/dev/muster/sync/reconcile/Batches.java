@@ -10,7 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Splits changes into batches that the registry accepts, by number and by size. Stateless. */
+/**
+ * Splits changes into batches that the registry accepts, by number and by size. Stateless.
+ *
+ * <p>A batch has up to 128 instances and 64 KiB. Removals, and changes of endpoints, zone or version, cannot name an
+ * expected revision. So {@code muster apply} reads these instances again just before each batch. An update between that
+ * read and the write is lost.
+ */
 public final class Batches {
     /** An upper bound for the numbers and the framing of a change, and for a default namespace that the client adds. */
     private static final int CHANGE_BYTES = 64 + Limits.MAX_NAME_CHARS;

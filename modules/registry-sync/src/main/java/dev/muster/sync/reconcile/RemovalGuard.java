@@ -21,6 +21,10 @@ import java.util.function.Predicate;
 /**
  * Finds the removals of one comparison that incomplete input would cause, too: of most instances of an owner, of a whole service, and of
  * a check that keeps calls away. Not thread-safe.
+ *
+ * <p>A service counts as removed if no instance of any owner or program remains. An instance in maintenance is not up.
+ * A removal that is confirmed, or not refused, is a warning; only the confirmed removal of most instances of an owner
+ * is not.
  */
 final class RemovalGuard {
     /** Removing more than half of fewer instances is everyday work. */
