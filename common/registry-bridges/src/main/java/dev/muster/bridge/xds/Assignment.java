@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>gRPC ends no call when an instance disappears, so draining ones are left out, too. With the health status
  * DRAINING, a zone in which all instances drain would still get its share of calls.
+ *
+ * <p>gRPC knows weights only for localities, so for its clients the instances with one zone and weight are a locality.
  */
 final class Assignment {
     /** An assignment of this size has 2 MB, and clients accept 4 MB. The sum of all weights is below 2^31, as clients in Java need. */

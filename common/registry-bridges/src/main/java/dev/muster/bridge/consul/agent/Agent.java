@@ -20,6 +20,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * What one client takes for its agent: the instances that were registered from its address, as far as it may change them. It must
  * not learn whether others exist. Thread-safe.
+ *
+ * <p>An id with characters that this registry does not allow is shortened and gets a hash. A caller on loopback has the
+ * address {@code advertise} of the node, unless that is on loopback, too.
  */
 record Agent(String address, BridgeCaller caller, AgentIndex index) {
     /** Returns the instances. Those of the client's own principal come first, so that no other one can take the place of an id. */

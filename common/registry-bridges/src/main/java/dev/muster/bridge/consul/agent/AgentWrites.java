@@ -42,6 +42,12 @@ import java.util.function.Supplier;
  *
  * <p>Clients repeat a call that takes too long. So that this does not add to an overload, a call that its client has given up gets no
  * lease, and a registration that changes nothing only renews the leases.
+ *
+ * <p>A registration of a known id replaces the instance, and keeps its status. Only a heartbeat that changes the status
+ * is written to the log. Without a leader, no call gets 404 or an empty list.
+ *
+ * <p>The time until the removal counts from the last heartbeat that was not critical. Without
+ * {@code DeregisterCriticalServiceAfter}, it is an hour from the last heartbeat of any kind.
  */
 final class AgentWrites {
     /** From this level on, each leader marks instances as down. */

@@ -18,6 +18,9 @@ import java.util.stream.Stream;
 /**
  * Decides which of the checks in a registration counts: the one with a TTL, or else the only one, which checkers run. Immutable.
  *
+ * <p>A TTL of less than a second counts as a second. {@code agent/checks} says that the other checks are ignored.
+ * Names, notes and the output of heartbeats are not stored, but count towards the size of a request.
+ *
  * @param check the check, still without its lease
  * @param removalMillis the time after the last heartbeat after which the instance is removed; 0 without a TTL
  * @param probe what checkers do; empty with a TTL

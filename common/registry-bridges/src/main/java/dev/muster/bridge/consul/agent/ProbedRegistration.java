@@ -21,6 +21,9 @@ import java.util.Optional;
  *
  * <p>Without a checker a new check is refused, because the application would start and never get a call. An instance
  * that fails is not removed by default, because Spring does not register again.
+ *
+ * <p>An instance is starting until its check passes: when it is new, after a maintenance, and when it is registered
+ * again with another check or address, or while it is down. Its metadata has to leave 256 bytes for the result.
  */
 final class ProbedRegistration {
     private static final String LONGEST_RESULT = "x".repeat(CheckResult.MAX_BYTES - CheckResult.METADATA_KEY.length());

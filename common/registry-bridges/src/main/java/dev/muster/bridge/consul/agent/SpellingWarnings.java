@@ -9,6 +9,8 @@ import java.util.function.Consumer;
 /**
  * Warns of misspelt fields in accepted registrations. Clients repeat their registrations, so each warning appears once.
  * Thread-safe.
+ *
+ * <p>A field counts as misspelt only if the right one is missing. The warning appears once for each service.
  */
 final class SpellingWarnings {
     static final int MAX_WARNINGS = 1_000;
