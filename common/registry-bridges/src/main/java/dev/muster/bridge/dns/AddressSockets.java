@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
  * <p>A native transport could tell the address, but needs a library for each platform. A timer would work on each idle
  * node, and find a floating address later.
  *
- * <p>So the first query by UDP to a new address, such as a floating one, has to be retried. Link-local addresses of
- * IPv6 get no socket, and cause a warning.
+ * <p>The first query by UDP to a new address, such as a floating one, has to be retried. Link-local addresses of IPv6
+ * get no socket, and cause a warning.
  */
 final class AddressSockets {
     private static final Logger LOG = LoggerFactory.getLogger(AddressSockets.class);

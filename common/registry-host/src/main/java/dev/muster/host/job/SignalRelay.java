@@ -12,8 +12,9 @@ import java.util.stream.Stream;
  * Passes the signals of {@code muster lock} on to those members of the job that have not received them. Many programs take a second
  * SIGINT or SIGTERM for the order to skip their clean-up. Only {@link #receive} is thread-safe.
  *
- * <p>So each process gets these signals once, also after Ctrl-C and when systemd signals the whole service. After the
- * quit key of the terminal, the first process gets SIGQUIT twice, and the JVM prints its threads on standard error.
+ * <p>Each process gets SIGTERM, SIGINT and SIGHUP once, also after Ctrl-C and when systemd signals the whole service.
+ * After the quit key of the terminal, the first process gets SIGQUIT twice, and the JVM prints its threads on standard
+ * error.
  */
 final class SignalRelay implements AutoCloseable {
     /** The time for a sender that signals one process after the other. */

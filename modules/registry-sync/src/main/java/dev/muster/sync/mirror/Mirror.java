@@ -32,7 +32,7 @@ import java.util.function.Supplier;
  * unreachable site is down, which the top line of the console does not count as a service in trouble. An idle mirror
  * creates no revisions.
  *
- * <p>The file of the active mirror decides, and the order of its sites; the mirror measures no latency. A mirror that
+ * <p>The file of the active mirror decides, also which site is nearest: the mirror measures no latency. A mirror that
  * stands by warns if its file lacks a site or a rule, and logs each affected service when it takes over. The copies in
  * the namespaces of a deleted site expire within {@code stale} plus 65 s. The dry run and the mirror warn if a
  * namespace for copies has local instances, or a failover rule, which would never apply. The dry run also warns of

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * in which this process runs. The caller bounds the queue: it submits one probe at a time for each check. Confined to the thread of the
  * transport.
  *
- * <p>So name resolution is not part of the timeout. The JVM caches addresses for 30 s.
+ * <p>Name resolution is not part of the timeout. The JVM caches addresses for 30 s.
  */
 public final class ProbeQueue {
     /** The pause between two calls of {@link #tick}. Each starts at most one probe for an address and port. */

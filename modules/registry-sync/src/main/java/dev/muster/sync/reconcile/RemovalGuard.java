@@ -23,8 +23,7 @@ import java.util.function.Predicate;
  * a check that keeps calls away. Not thread-safe.
  *
  * <p>A service counts as removed if no instance of any owner or program remains. An instance in maintenance is not up.
- * A removal that is confirmed, or not refused, is a warning; only the confirmed removal of most instances of an owner
- * is not.
+ * With {@code --yes}, most refusals become warnings; the removal of most instances of an owner then passes without one.
  */
 final class RemovalGuard {
     /** Removing more than half of fewer instances is everyday work. */

@@ -4,6 +4,8 @@
  *
  * A page of a list has 50 services, hosts or checks, 10 keepers, or 1,000 locks. The page of a unit searches the newest
  * 1,000 events of keepers, and each incident on another page links to it.
+ *
+ * The pages follow the event log.
  */
 import * as checks from './checks.js';
 import * as events from './events.js';
