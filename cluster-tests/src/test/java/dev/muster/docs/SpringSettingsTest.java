@@ -63,6 +63,7 @@ final class SpringSettingsTest {
                 IN_MANUAL,
                 Document.of("docs/using/spring.md").text()
                         + Document.of("docs/reference/spring.md").text()
+                        + Document.of("docs/reference/spring-properties.md").text()
                         + Document.of("docs/using/eureka.md").text()
                         + Document.of("docs/reference/eureka.md").text());
 

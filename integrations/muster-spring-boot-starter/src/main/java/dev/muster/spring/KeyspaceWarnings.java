@@ -12,7 +12,11 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Reads the state of the application's keyspaces in the background, so that no health call waits. Thread-safe. */
+/**
+ * Reads the state of the application's keyspaces in the background, so that no health call waits. Thread-safe.
+ *
+ * <p>It reads them every 15 s.
+ */
 final class KeyspaceWarnings implements AutoCloseable {
     private final MusterClient client;
     private final IdReport ids;

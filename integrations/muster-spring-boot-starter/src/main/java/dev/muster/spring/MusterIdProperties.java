@@ -11,7 +11,10 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /** The settings of {@code @MusterId}. Only Spring calls the constructor. Immutable. */
 @ConfigurationProperties("muster.ids")
 public final class MusterIdProperties {
-    /** How long the prefetched ids should last, 0 to 24 h; by default 10 min for a keyspace with a rate. */
+    /**
+     * How long inserts continue without the registry, up to 24 h; by default 10 min for a keyspace with a rate. With 0,
+     * each id needs a request.
+     */
     private final @Nullable Duration reserve;
 
     /** The reserves of single keyspaces, by name. */

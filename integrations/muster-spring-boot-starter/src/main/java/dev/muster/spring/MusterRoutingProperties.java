@@ -17,7 +17,7 @@ public final class MusterRoutingProperties {
     /** The conditions for the instances that the application calls, such as "!canary,zone==eu-1". */
     private final InstanceSelector selector;
 
-    /** The selectors of single services, by name. Each replaces the general one. */
+    /** The selectors of single services, by name. Each replaces the general one, and an empty one selects all. */
     private final Map<String, InstanceSelector> selectors = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
     /** Creates the settings, and fails if a selector is invalid. */

@@ -20,6 +20,8 @@ import org.springframework.cloud.client.discovery.composite.CompositeDiscoveryCl
  *
  * <p>With a cache directory, each process follows the services that were used in the last 7 days from its start on, so
  * their stored lists stay current, and calls do not wait for them during an outage.
+ *
+ * <p>If no node answers at the start, {@code getServices} returns those services.
  */
 public final class MusterDiscoveryClient implements DiscoveryClient {
     private final ServiceLists lists;

@@ -27,6 +27,13 @@ import org.hibernate.annotations.IdGeneratorType;
  * <p>Hibernate finds the {@code MusterClient} through Spring. An {@code EntityManagerFactory} that you build yourself
  * needs a {@code SpringBeanContainer} in the property {@code hibernate.resource.beans.container}, and a test slice such
  * as {@code @DataJpaTest} needs a bean of the type {@code MusterClient}.
+ *
+ * <p>The following mistakes do not stop the application, but the log and the health detail {@code keyspaces} report
+ * them. If the keyspace does not exist, inserts fail. If it has no rate, inserts fail soon after an outage begins, and
+ * a restore closes the keyspace. If the type of the id is narrower than the keyspace, such as {@code Integer} with the
+ * default of 63 bits, a restore can jump beyond the type, and all inserts then fail. The annotation has no effect
+ * unless it is beside the {@code @Id} of a Hibernate entity. So it does not work on an order number, or in Spring Data
+ * JDBC.
  */
 @Documented
 @IdGeneratorType(MusterIdGenerator.class)
