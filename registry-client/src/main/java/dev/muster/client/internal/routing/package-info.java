@@ -1,25 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Where a client connects: the state machine {@code Router} and its parts. No I/O; confined to the event loop.
- *
- * <p>The home is the node that the manual calls the preferred node. When it hangs, a client with a waiting write opens
- * a second connection after 0.15 s. The client closes such a further connection after 25 s without a call or stream,
- * and has one connection again within about a minute and a half. After a change of the leader, it tries the former
- * leader last for 5 s. It returns to its first home at a random time. A session with 20 writes or lookups within 2 s
- * moves to the leader, until a minute after the last such burst; the views stay at the home.
- *
- * <p>A call for which the home has no memory goes on at the other nodes, and asks each full node once a second until
- * its timeout; the home stays the same. Behind a load balancer, such a call stays at its node. If the home has no
- * memory for a view, the client moves if another node admits a new stream, at most once in 30 s. Otherwise it keeps its
- * working views, and asks for the refused view every 5 s.
- *
- * <p>A client that lacks CPU time does not take that for a silent node. It stays there up to 30 s longer, but calls
- * keep their timeouts. A single pause of the client delays a move by its own length, plus at most 0.1 s.
- *
- * <p>A client that was without a session stream for 2 s, also during a slow failover, assumes a storm, and stays at the
- * first node that answers. For 15 to 75 s, its session does not move to the leader or to another home. Until three
- * renewals in a row have taken less than a second, a node that hangs can delay its writes by 6 s instead of 1 s.
- */
+/** Where a client connects: the state machine {@code Router} and its parts. No I/O; confined to the event loop. */
 @NullMarked
 package dev.muster.client.internal.routing;
 
