@@ -21,6 +21,9 @@ import java.util.function.Predicate;
 /**
  * Finds the removals of one comparison that incomplete input would cause, too: of most instances of an owner, of a whole service, and of
  * a check that keeps calls away. Not thread-safe.
+ *
+ * <p>A service counts as removed if no instance of any owner or program remains. An instance in maintenance is not up.
+ * With {@code --yes}, most refusals become warnings; the removal of most instances of an owner then passes without one.
  */
 final class RemovalGuard {
     /** Removing more than half of fewer instances is everyday work. */
