@@ -7,7 +7,7 @@ import dev.muster.v1.AccessRule;
 import dev.muster.v1.Permission;
 import org.jspecify.annotations.Nullable;
 
-/** The roles that every cluster has. They cannot be changed. */
+/** The roles that every cluster has. They cannot be changed. Their table in docs/reference/roles.md is generated. */
 public final class BuiltInRoles {
     private static final String ALL = "*";
 

@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The guard sends no error: the client may have a renewed certificate, and would take an error as final. Shortly
  * before the expiry, the connection is drained, so that the close interrupts no short call. Confined to the thread of
  * the connection.
+ *
+ * <p>The drain begins 10 s before the expiry, with GOAWAY or {@code Connection: close}. Streams and long polls end at
+ * the expiry, and no TLS session of that certificate is resumed. A running command prints a warning.
  */
 public final class CertificateGuard extends ChannelInboundHandlerAdapter {
     /** The first time suffices for a unary call. The second is for a client that returns with the same certificate. */

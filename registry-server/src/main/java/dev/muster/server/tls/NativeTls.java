@@ -20,6 +20,8 @@ import java.util.stream.Stream;
  * <p>BoringSSL does not ask for certificates with keys of Ed25519 or P-521, and Netty cannot change that. A node does not know the keys
  * of its clients in advance: another tool can sign any key, also with the authority of {@code muster tls}. So BoringSSL
  * needs the consent of the operator.
+ *
+ * <p>With either engine, the JDK checks the certificates, and the Raft port uses the JDK.
  */
 final class NativeTls {
 

@@ -21,6 +21,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Logs why handshakes at a port have failed, or why it has closed connections. Each kind gets at most one line in
  * {@link #INTERVAL}, whatever the number of clients. Thread-safe.
+ *
+ * <p>A line has address and reason, and counts the omitted ones. An expired connection is logged at the level INFO,
+ * because it also follows a timely renewal.
  */
 final class RefusalLog {
     static final Duration INTERVAL = Duration.ofSeconds(10);

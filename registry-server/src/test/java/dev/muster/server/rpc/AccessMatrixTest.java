@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import dev.muster.core.access.BuiltInRoles;
 import dev.muster.core.access.RequestDefinitions;
 import dev.muster.server.Hang;
+import dev.muster.server.ReferenceTable;
 import dev.muster.server.replica.Replicas;
 import dev.muster.server.rpc.access.Authenticator;
 import dev.muster.status.ErrorStatus;
@@ -28,8 +31,6 @@ import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -60,13 +61,33 @@ final class AccessMatrixTest {
                     .add("`"
                             + method.getFullMethodName().replaceAll(".*\\.", "").replace('/', '.') + "`");
         }
-        List<String> rows = new ArrayList<>();
-        calls.forEach((permission, names) -> rows.add("| "
-                + permission.name().substring(PREFIX.length()).toLowerCase(Locale.ROOT) + " | "
-                + String.join(", ", names) + " |"));
+        ReferenceTable table = new ReferenceTable("Permission", "Calls");
+        calls.forEach((permission, names) -> table.add("`" + name(permission) + "`", String.join(", ", names)));
 
-        assertThat(Files.readAllLines(Path.of("..", "docs/reference/security.md")))
-                .containsSequence(rows);
+        table.assertIsIn("roles.md", "The permission of each call");
+    }
+
+    @Test
+    void manualListsTheBuiltInRoles() throws IOException {
+        ReferenceTable table = new ReferenceTable("Role", "Rules");
+        for (AccessRole role : BuiltInRoles.all()) {
+            table.add(
+                    "`" + role.getName() + "`",
+                    role.getRulesList().stream().map(AccessMatrixTest::text).collect(joining("`, `", "`", "`")));
+        }
+
+        table.assertIsIn("roles.md", "Built-in roles");
+    }
+
+    /** A rule as {@code muster access set-role} takes it. */
+    private static String text(AccessRule rule) {
+        String permissions =
+                rule.getPermissionsList().stream().map(AccessMatrixTest::name).collect(joining(","));
+        return permissions + ":" + rule.getNamespace() + "/" + rule.getName();
+    }
+
+    private static String name(Permission permission) {
+        return permission.name().substring(PREFIX.length()).toLowerCase(Locale.ROOT);
     }
 
     @Test

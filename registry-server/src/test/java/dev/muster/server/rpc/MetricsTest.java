@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import dev.muster.config.site.Mirrors;
 import dev.muster.config.system.SystemNames;
 import dev.muster.core.keyspace.Uint128;
+import dev.muster.server.ReferenceTable;
 import dev.muster.server.metrics.MetricsFormat;
 import dev.muster.server.metrics.ServicesPage;
 import dev.muster.server.replica.Replicas;
@@ -276,20 +277,19 @@ final class MetricsTest {
     }
 
     @Test
-    void manualListsAllMetrics() throws IOException {
+    void theTablesOfMetricsAreCurrent() throws IOException {
         addSite();
-        assertListed(page());
-        assertListed(servicesPage());
+        table(page()).assertIsIn("metrics.md", "The node and its totals");
+        table(servicesPage()).assertIsIn("metrics.md", "Each service and host");
     }
 
-    private static void assertListed(String page) throws IOException {
+    private static ReferenceTable table(String page) {
+        ReferenceTable table = new ReferenceTable("Metric", "Type", "Labels", "Meaning");
         Matcher metric = TYPE.matcher(page);
-        StringBuilder rows = new StringBuilder();
         while (metric.find()) {
-            rows.append("| `%s` | %s | %s | %s |\n"
-                    .formatted(metric.group(1), metric.group(3), labels(page, metric.group(1)), metric.group(2)));
+            table.add("`" + metric.group(1) + "`", metric.group(3), labels(page, metric.group(1)), metric.group(2));
         }
-        assertThat(Files.readString(Path.of("..", "docs/reference/metrics.md"))).contains(rows);
+        return table;
     }
 
     private void addSite() {

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** The definitions of all settings, in the order of the documentation. docs/reference/settings.md describes each of them. */
+/** The definitions of all settings, from which the help text and docs/reference/settings.md are generated. */
 public final class SettingKeys {
     public static final SettingKey<String> NODE =
             SettingKey.of("node", "the name of this node, one of peers", "n1", SettingParsers::name);
@@ -32,12 +32,12 @@ public final class SettingKeys {
             "cluster", "the name of the cluster, equal on all nodes", "muster", SettingParsers::name);
     public static final SettingKey<Boolean> BOOTSTRAP = SettingKey.withDefault(
             "bootstrap",
-            "whether nodes without data may found an empty cluster, on or off",
+            "whether nodes without data may bootstrap an empty cluster, on or off",
             "on",
             SettingParsers::onOrOff);
     public static final SettingKey<List<HostPort>> STANDBY = SettingKey.of(
             "standby",
-            "the client ports of the nodes of the standby site; the node ends if that site has taken over",
+            "the client ports of the nodes of the standby site; the node exits if that site has taken over",
             "10.1.0.1:7440",
             SettingParsers::addresses);
     public static final SettingKey<Boolean> INSECURE = SettingKey.withDefault(

@@ -9,7 +9,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The addresses and ports that a checker may probe. Immutable. */
+/**
+ * The addresses and ports that a checker may probe. Immutable.
+ *
+ * <p>A checker resolves a name once for each probe, tests the address, and connects to exactly that one. IPv4 inside
+ * IPv6 counts as IPv4.
+ */
 public final class AllowList {
     /** Loopback, link-local, and the ranges that gateways translate to IPv4. Only a rule inside one of them allows its addresses. */
     private static final List<Subnet> GUARDED =
