@@ -8,6 +8,15 @@ import java.util.regex.Pattern;
 /**
  * Separates secrets from the plain settings that share a file with them. A variable may be secret unless both its name
  * and its value fit a known kind of setting. Stateless.
+ *
+ * <p>Under any name that does not suggest a secret, a setting is {@code localhost}, a loopback or wildcard address, or
+ * a private IPv4 address; also with scheme and port, but not with a user or path. Other values depend on the last word
+ * of the name. After {@code PORT}, {@code PGPORT}, {@code ADDR}, {@code ADDRESS}, {@code LISTEN} and {@code BIND}, a
+ * port is a setting. After {@code TIMEOUT}, {@code INTERVAL}, {@code TTL}, {@code SIZE} and {@code LIMIT}, a number is,
+ * also with a unit. After {@code ENV}, {@code ENVIRONMENT}, {@code PROFILE}, {@code PROFILES_ACTIVE}, {@code MODE},
+ * {@code LEVEL}, {@code HOST}, {@code DRIVER}, {@code CONNECTION}, {@code CACHE}, {@code QUEUE}, {@code ROLE},
+ * {@code FORMAT}, {@code APP_NAME}, {@code APPLICATION_NAME} and {@code SERVICE_NAME}, a word of up to 12 letters is. A
+ * setting stays hidden if a hidden variable has the same value.
  */
 public final class SecretVariables {
     private static final Pattern SECRET_NAME =

@@ -11,6 +11,13 @@ import java.util.Map;
 /**
  * Assigns each object of a dump to the shortest path of strong references that leads to it. Unlike a dominator tree, this also names a
  * field for objects that two collections share. Not thread-safe.
+ *
+ * <p>A path begins at a static field, a thread, a local variable or the JVM, so the path to a bean leads through its
+ * framework. The values of a {@code ThreadLocal} are below the field that has it. A local variable gets only what no
+ * static field or thread holds. Soft and weak references are not followed.
+ *
+ * <p>The nodes of a JDK collection count as that collection. Of another linked structure, two levels are shown, and the
+ * second includes the deeper ones. Sizes assume references of 4 bytes, and memory outside the heap is not shown.
  */
 public final class HolderSearch {
     private static final String THREAD_LOCAL_ENTRY = "java.lang.ThreadLocal$ThreadLocalMap$Entry";

@@ -10,6 +10,9 @@ import java.util.stream.IntStream;
 /**
  * The path to the largest part of a heap, and the field on it that most likely leaks. Immutable.
  *
+ * <p>The path follows the largest holder at each step, down to 10% of the heap. The suspect is the last field outside
+ * the JDK above the step from which there are ten objects or more.
+ *
  * @param steps from a root downwards
  * @param suspect the index of the step with that field
  */

@@ -21,6 +21,8 @@ import java.util.stream.Collectors;
 /**
  * Finds units of this host's keeper that also register themselves: their service has a further instance with a port of
  * the unit and an address of this host. Resolves no names. Stateless.
+ *
+ * <p>A second listing is a further instance with the unit's port and an address of this host.
  */
 final class DoubleListings {
     private static final String SUBJECT = "keeper";

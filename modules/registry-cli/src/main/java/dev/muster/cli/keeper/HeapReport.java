@@ -23,7 +23,12 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 
-/** Prints what holds the memory in a heap dump. Stateless. */
+/**
+ * Prints what holds the memory in a heap dump. Stateless.
+ *
+ * <p>The analysis needs a heap of about 100 bytes for each object of the dump. If the heap is too small, the command
+ * names the {@code MUSTER_JAVA_OPTS} to use.
+ */
 final class HeapReport {
     /** What to do if the keeper has saved no dump. */
     static final String OTHER_DUMPS = "this command also reads the file of 'jcmd PID GC.heap_dump /tmp/leak.hprof',"

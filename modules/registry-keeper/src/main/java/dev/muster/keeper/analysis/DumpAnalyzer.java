@@ -30,6 +30,9 @@ import java.util.stream.Stream;
 /**
  * Analyses the heap dumps of bundles one after the other, each in a process of its own: at the lowest priority, with limits of time and
  * memory, and never as root. That process cannot enter the archive, and gets the dump as its standard input. Thread-safe.
+ *
+ * <p>An analysis begins when the old process has exited and no process of the unit is starting. It needs 192 MiB of
+ * available memory. The end of the keeper cancels it.
  */
 public final class DumpAnalyzer implements DumpAnalysis, AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);

@@ -18,6 +18,9 @@ import org.slf4j.LoggerFactory;
  * Repairs two accidents of the logs of running processes. A script that writes to {@code /dev/stderr} truncates its log, so the guard
  * remembers the last lines and appends them to {@code NAME.log.1}. A deleted or renamed log still gets the output, so the guard keeps a
  * second link and restores the name. Thread-safe.
+ *
+ * <p>The guard remembers 16 KiB, which includes the end of a crashed process. A renamed log gets its name back at the
+ * next write of its process, unless something has written to a new file of that name.
  */
 public final class LogGuard {
     private static final Logger LOG = LoggerFactory.getLogger(LogGuard.class);

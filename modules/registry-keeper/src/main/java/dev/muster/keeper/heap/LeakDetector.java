@@ -9,6 +9,10 @@ import org.jspecify.annotations.Nullable;
  * Decides whether live data is about to fill a heap. The counters cannot tell live data from old garbage or soft
  * references, so they only determine when a class histogram is worth its pause. The histograms decide. All levels are
  * parts of the maximum heap size. Not thread-safe.
+ *
+ * <p>While the data does not grow, the distance between histograms doubles, up to ten minutes. Under load, a histogram
+ * includes a few percent of garbage. A cache with more than 2% of the heap behind each soft reference looks like a
+ * leak. A leak beside a cache that fills the heap with soft references is seen only at its error.
  */
 public final class LeakDetector {
     private static final double SUSPICIOUS = 0.65;

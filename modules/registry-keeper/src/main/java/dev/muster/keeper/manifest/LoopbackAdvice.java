@@ -14,6 +14,9 @@ import java.util.stream.Stream;
 /**
  * Warns of a unit that listens only on loopback, but is listed under another name. Its probes pass, and calls from other hosts fail.
  * Stateless.
+ *
+ * <p>{@code apply} and {@code replace} judge by the sockets of all ready units. {@code validate} and
+ * {@code apply --dry-run} see only usual settings, such as {@code HOST}, {@code --bind} and {@code --server.address}.
  */
 public final class LoopbackAdvice {
     private static final Pattern LOOPBACK =

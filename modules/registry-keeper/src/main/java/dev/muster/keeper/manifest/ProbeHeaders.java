@@ -10,7 +10,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** The request headers of an HTTP probe. Their values may be secrets, so no message has them. Immutable. */
+/**
+ * The request headers of an HTTP probe. Their values may be secrets, so no message has them. Immutable.
+ *
+ * <p>Like a new URL, new headers apply to the next process, so {@code apply} replaces the running one.
+ */
 public record ProbeHeaders(Map<String, String> values) {
     public static final ProbeHeaders NONE = new ProbeHeaders(Map.of());
 

@@ -4,6 +4,10 @@ package dev.muster.keeper.memory;
 /**
  * The code location that caused an error, as far as it is visible from outside the JVM. Immutable.
  *
+ * <p>The stack trace may be plain text or JSON, in the unit's log or in a file {@code *.log} that the JVM has open. Any
+ * other location is marked as a guess. A JVM whose heap is too full to print a trace leaves the location
+ * {@code unknown}.
+ *
  * @param className the fully qualified class name
  * @param methodName the method
  * @param source the source of this information, which determines its precision

@@ -18,6 +18,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Takes the class histograms that the {@link LeakDetector} of one JVM asks for, and keeps the last one for the bundle.
  * The thread of the watch calls {@link #check} and {@link #limitation}; any thread may call the other methods.
+ *
+ * <p>Without a heap dump, the incident names the class whose objects have multiplied most between two histograms, or
+ * none.
+ *
+ * <p>A failure of the probe {@code alive} during a histogram does not count, for at most about 30 s. A failure of
+ * {@code ready} does, so calls go to other instances.
  */
 final class LeakCheck {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -21,6 +21,11 @@ import java.util.TreeMap;
 /**
  * The diagnostic bundle of a JVM that had a memory error.
  *
+ * <p>In {@code bundle.json}, {@code complete} says that the keeper has tried each part, and {@code missing} lists those
+ * that it did not get. After an early detection, {@code seen_at} has its time; {@code site}, {@code site_source} and
+ * {@code thrown_at} are {@code none} unless an error has followed. {@code earlier-class-histogram.txt} exists only
+ * after a measurement, and states its age.
+ *
  * @param unit the name of the unit
  * @param name the name of the bundle in the archive
  * @param logStart where the output of the process begins in its log

@@ -27,6 +27,11 @@ import org.slf4j.LoggerFactory;
  * Detects the memory errors of the JVM that a unit's process is or starts, even if the program catches them, or if the
  * JVM hangs or ends. No agent runs in that JVM: the watch reads its performance counters and its log, and asks it with
  * diagnostic commands. Each watch has its own thread, so a hung JVM delays nobody else. Thread-safe.
+ *
+ * <p>The keeper reads the performance counters and the output of each JVM, and asks the JVM twice a second for the
+ * errors that it has thrown. An error in the log does not count if the JVM answers that it has thrown none. JDK 17 does
+ * not distinguish its first errors of the class space from those of the metaspace, so the keeper reports them as
+ * METASPACE.
  */
 public final class MemoryWatch implements AutoCloseable {
     /** Leaves half of the intended detection time of one second for the commands and the stack trace. */

@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs health checks. A check that does not finish before its timeout has failed. Its thread is then interrupted, which closes its
  * connection or kills its command. Thread-safe.
+ *
+ * <p>The descendants of a command are killed too, apart from those whose parent has ended. Up to 256 probes run at
+ * once; further ones wait, and their timeout begins when they run.
  */
 public final class Prober implements AutoCloseable {
     private static final File DEV_NULL = new File("/dev/null");

@@ -10,6 +10,8 @@ import java.util.Optional;
 /**
  * The pid file of a daemon. A stale or forged file may name any process, so file and process have to be younger than the
  * launch, and the process has to belong to the unit's user. Not thread-safe.
+ *
+ * <p>The keeper reads the file again when the process ends.
  */
 public record PidFile(Path path, Processes processes, UnitUser user) {
     private static final int MAX_BYTES = 64;

@@ -18,6 +18,8 @@ import java.util.function.Supplier;
 /**
  * Finds the address at which other hosts reach this one: the source of its packets to the nodes. If all nodes are behind loopback, it is
  * the first address of a network interface. Sends no packets, but may wait for a name server. Confined to one thread.
+ *
+ * <p>Among the addresses of the interfaces, IPv4 comes before IPv6.
  */
 public final class HostAddress implements Supplier<String> {
     private final List<String> endpoints;

@@ -19,6 +19,9 @@ import java.util.stream.Stream;
 /**
  * The changes of a rollout in their order. Removals come last, unless a new process needs what the removed one has. Immutable.
  *
+ * <p>If a removal has to come first, because a new unit needs the fixed port or the id, and the new unit fails, the
+ * same keeper process starts the removed unit again.
+ *
  * @param remarks what the plan leaves as it is, although the operator may not expect that
  */
 public record Plan(List<PlannedChange> changes, List<String> remarks) {

@@ -32,6 +32,8 @@ import org.slf4j.LoggerFactory;
  * Carries out a {@link Plan}, one unit after the other, until the first failure. It does not depend on the command that has asked for
  * it. Only its running deployment outlasts the keeper; the later units keep their manifests until the next command. Confined to the
  * keeper's event loop.
+ *
+ * <p>A second command waits for the first one, and then reads the directory of manifests.
  */
 public final class Rollout {
     private static final Logger LOG = LoggerFactory.getLogger(Rollout.class);

@@ -37,6 +37,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A changed file that names a missing program may be a typing error that {@code apply} has refused, or a release on a disk that is
  * mounted later. Confined to the keeper's event loop.
+ *
+ * <p>A known unit whose file is invalid or not trusted gets the incident {@code manifest_invalid}. If the whole
+ * directory is missing, all units keep their last good manifest. A unit runs although the template or the directory of
+ * a route is missing; {@code ps} names the file, and the keeper tries it every 5 s.
  */
 public final class Startup {
     private static final Logger LOG = LoggerFactory.getLogger(Startup.class);

@@ -14,7 +14,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Decides whether a rollout may touch a running unit without {@code --force}. Confined to the keeper's event loop. */
+/**
+ * Decides whether a rollout may touch a running unit without {@code --force}. Confined to the keeper's event loop.
+ *
+ * <p>If all other copies become unready, drained or in maintenance while a copy that is being replaced prepares or
+ * drains, the command fails, and the copy serves on. The keeper needs up to a second of {@code drain} to notice. A
+ * removal is not taken back.
+ */
 final class StopGuard {
     static final Duration REGISTRY_TIMEOUT = Duration.ofSeconds(10);
 

@@ -35,6 +35,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Fills a data directory from the old entries. What decides anything is checked and written to new files. Logs and bundles are moved,
  * because they are large and processes write to the logs. Can be repeated after a crash. Not thread-safe.
+ *
+ * <p>The wanted state, ports, registrations, grown sizes, incidents, logs and bundles stay. A process is adopted if it
+ * runs as the default user; if its manifest names another user, it is restarted without a drain. A stored manifest is
+ * replaced by the file in {@code --manifests}, so a changed file counts from the takeover on, even if its deployment
+ * has failed. Without a valid file, the unit is {@code invalid} and its process is left alone. A running deployment or
+ * replacement ends, and the process that does not serve is stopped. Links, special files, files of other users or with
+ * a hard link, thread dumps and all else stay in {@code DATA/takeover-ID}.
+ *
+ * <p>The keeper exits with 73 while a process holds {@code DATA/lock}. After a crash, the next start finds the file
+ * {@code DATA.takeover} and completes the takeover.
  */
 final class Salvage {
     private static final Logger LOG = LoggerFactory.getLogger(Salvage.class);

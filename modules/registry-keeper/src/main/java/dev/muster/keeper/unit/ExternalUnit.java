@@ -33,6 +33,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A unit without a process: probes a program that something else starts, and registers it as {@link ExternalState} decides.
  * Confined to the keeper's event loop.
+ *
+ * <p>A restarted keeper probes before it takes over an instance that was {@code up}.
  */
 final class ExternalUnit implements Unit {
     private static final Logger LOG = LoggerFactory.getLogger(ExternalUnit.class);

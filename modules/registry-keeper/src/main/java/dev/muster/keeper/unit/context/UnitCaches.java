@@ -24,6 +24,9 @@ import org.slf4j.LoggerFactory;
  * <p>A unit of the keeper's user has {@code DATA/caches/UNIT}. Other users cannot enter the data directory, so their units have
  * {@code DATA.caches/UNIT/UID}. Only root can change the two upper levels, so no user can replace the directory with a link. A unit
  * that gets another user gets another directory: root never hands over files that a user has written.
+ *
+ * <p>If the directory cannot be created, the unit starts without {@code MUSTER_UNIT_CACHE}. After a takeover, a unit
+ * gets an empty directory at its next start.
  */
 public final class UnitCaches {
     private static final Logger LOG = LoggerFactory.getLogger(UnitCaches.class);

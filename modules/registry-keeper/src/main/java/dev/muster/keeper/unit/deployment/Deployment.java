@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Brings one manifest into force for an operator: runs its command {@code before}, begins a {@link Replacement}, judges the new process,
  * and reports the outcome when the unit has one process again. No I/O; not thread-safe.
+ *
+ * <p>If the new process fails its readiness probe during the drain, the old one gets the calls until the new one has
+ * recovered. The third time fails the deployment.
  */
 public final class Deployment {
 

@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
  * The sizes that memory errors have raised. A growth lasts while the operator's own size stays what it was. That size
  * may be in a script or a file that only the JVM reads, so the options of each new JVM are compared, too. No I/O; not
  * thread-safe.
+ *
+ * <p>The keeper learns of a change outside the manifest from the next JVM, stops that JVM before it serves, and starts
+ * it with the new size. Below a script without {@code exec}, that needs a probe. A growth by release 0.5.0 or older
+ * yields only to a larger size.
  */
 public final class GrownSizes {
     /** The memory of a host differs slightly between boots. */

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Compares the memory of one process with the limit of its manifest. A new process would need what this one has needed in its first
  * minute, so only growth beyond that is a reason for a replacement. No I/O; not thread-safe.
+ *
+ * <p>The unit is measured every 2 s. Without enough growth the keeper only reports {@code NEEDED_AT_START}, after a
+ * minute above the limit. For an adopted process, the first minute begins with the new keeper.
  */
 final class LimitWatch {
     /** A shorter excess is a peak, which the program may free again. */

@@ -30,6 +30,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether a memory error leads to a replacement, and with which size. Each size has its own budget. Budget and cap limit only the
  * growth: a leak that is seen in time, and an exceeded limit, get a new process of the same size. No I/O; not thread-safe.
+ *
+ * <p>Room for a successor is the available memory of the host, and at most what the cgroup of the keeper and its
+ * ancestors have left, of which 64 MiB stay free. A JVM needs its heap, and what the old one uses beyond its heap.
+ * After an exceeded limit, a successor needs room for the peak of the first minute.
+ *
+ * <p>An error that the JVM has already thrown starts no replacement at the same size, because a single large request
+ * can cause it. A stack overflow stops no process that is ready and cannot overlap; the larger stack applies at its
+ * next start. A JVM that is not ready 10 s after an error in its start is stopped.
  */
 public final class MemoryHealing {
     private static final Duration QUIET_PERIOD = Duration.ofHours(1);

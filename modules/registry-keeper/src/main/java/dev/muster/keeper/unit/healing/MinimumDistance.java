@@ -10,7 +10,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/** Spaces the replacements at the same size, which have no budget. The distance doubles while they leave the same process. Not thread-safe. */
+/**
+ * Spaces the replacements at the same size, which have no budget. The distance doubles while they leave the same
+ * process. Not thread-safe.
+ *
+ * <p>The distance begins at a minute and ends at an hour. It also applies to the replacements for an exceeded limit.
+ */
 final class MinimumDistance {
     static final Duration FIRST = Duration.ofMinutes(1);
     private static final Duration MAX = Duration.ofHours(1);

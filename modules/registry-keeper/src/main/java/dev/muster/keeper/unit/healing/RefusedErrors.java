@@ -23,6 +23,16 @@ import org.jspecify.annotations.Nullable;
  * Follows the memory errors that lead to no replacement. The errors of one process share an incident while their kind
  * and the reason stay, and so do all retries of a unit that was given up. An incident has at most one bundle. A heap
  * dump pauses the JVM, so the bundle waits until the JVM gets no calls. No I/O; not thread-safe.
+ *
+ * <p>Two rules apply if the JVM fails within a minute after an error other than STACK, THREADS or ARRAY_SIZE. If the
+ * keeper ends within a minute after the error, they also apply in the first minute of the next keeper.
+ *
+ * <p>First, the incident gets its bundle as soon as the JVM is not ready, hangs or has ended. That delays a restart by
+ * at most 15 s if the JVM is silent, and by at most a minute if it answers within those 15 s. {@code memory_diagnosed}
+ * then names the largest classes.
+ *
+ * <p>Second, without the probe {@code alive}, 30 s of not being ready count as a hang, unless {@code restarts} is 0.
+ * That also holds for a JVM that was not ready before its error.
  */
 public final class RefusedErrors {
     /**

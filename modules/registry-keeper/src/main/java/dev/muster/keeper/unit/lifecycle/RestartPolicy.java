@@ -26,6 +26,13 @@ import org.jspecify.annotations.Nullable;
  * folder, which each start locks. The next keeper process tries it once more.
  *
  * <p>No I/O; not thread-safe.
+ *
+ * <p>Only the parent of a process learns its exit code. So with {@code recycle}, the first exit after a restart of the
+ * keeper always counts as planned, and a manifest cannot have a {@code pid-file}.
+ *
+ * <p>A program that could not be launched at all is retried also with a budget of 0.
+ *
+ * <p>After a planned exit, the trial of a deployment continues with the next process.
  */
 public final class RestartPolicy {
     /** The minimum retry interval of a unit that was given up. A longer maximum backoff takes precedence. */

@@ -6,7 +6,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Consumer;
 
-/** Reports in incidents that a process runs and is not ready, and that it has recovered. No I/O; not thread-safe. */
+/**
+ * Reports in incidents that a process runs and is not ready, and that it has recovered. No I/O; not thread-safe.
+ *
+ * <p>A process is reported after 2 s, and again if the result of its probe changes. After five reports, a flapping
+ * process gets one a minute. Without the probe {@code alive}, a reminder follows after 30 s, because nothing restarts
+ * the process.
+ */
 public final class UnreadyReports {
     /** A shorter time is no incident, and an exit that follows within it has its own. */
     private static final Duration BRIEF = Duration.ofSeconds(2);

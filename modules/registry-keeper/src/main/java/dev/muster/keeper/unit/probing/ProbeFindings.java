@@ -10,7 +10,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Collects the results of the probes of one program for its {@link ProbeReport}. No I/O; not thread-safe. */
+/**
+ * Collects the results of the probes of one program for its {@link ProbeReport}. No I/O; not thread-safe.
+ *
+ * <p>A failure is reported as the HTTP status, {@code timeout}, {@code refused}, {@code not serving}, or an exit code
+ * such as {@code exit 1}. {@code apply} and {@code replace} warn of a redirect only after a success, and keep their
+ * exit codes. For a unit without a process, {@code apply} waits up to 2 s for the first result.
+ */
 public final class ProbeFindings {
     /** By the key of the probe in the manifest. */
     private final Map<String, String> warnings = new TreeMap<>();

@@ -24,6 +24,9 @@ import org.slf4j.LoggerFactory;
  * Saves a thread dump of a hung JVM. Resumes the process with SIGCONT, requests the dump with SIGQUIT, and copies it
  * from the log to a separate file. Has a short timeout and throws no exception, because the process is about to be
  * killed. Thread-safe.
+ *
+ * <p>The id of the incident {@code process_hung} has the number of the following start, and not that in the name of the
+ * dump.
  */
 final class ThreadDumpWriter {
     private static final Logger LOG = LoggerFactory.getLogger(ThreadDumpWriter.class);

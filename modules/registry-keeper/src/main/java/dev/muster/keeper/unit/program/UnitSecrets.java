@@ -8,7 +8,15 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The secrets that the programs of a unit got from files of variables. Former ones stay, because the log outlives a process. Thread-safe. */
+/**
+ * The secrets that the programs of a unit got from files of variables. Former ones stay, because the log outlives a
+ * process. Thread-safe.
+ *
+ * <p>Not hidden are values with fewer than four characters, common words such as {@code true} and {@code info}, and
+ * other encodings than backslashes and percent signs. Stack frames of a JVM stay intact. A value that is a plain word
+ * also stays in class histograms, in the method that an incident names, and in class names such as
+ * {@code com.example.orders.Cart}.
+ */
 public final class UnitSecrets {
     private static final int MAX_CHARS = 1 << 20;
 

@@ -34,6 +34,8 @@ import org.slf4j.LoggerFactory;
  * <p>Such a process has the mark of a later start than the stored ones. A program that sets its process title erases its mark, so the
  * keeper also puts the process id into the name of an empty file, which most full file systems still allow. Confined to the keeper's
  * event loop.
+ *
+ * <p>Such a process gets no drain, and its unit is then started again.
  */
 public final class UnrecordedProcesses {
     /** Follows the unit in the name of a note. */

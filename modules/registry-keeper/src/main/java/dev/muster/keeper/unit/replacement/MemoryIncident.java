@@ -15,6 +15,10 @@ import java.util.TreeMap;
 /**
  * A memory error as the reason of a replacement, with the incidents that report it. Immutable. Part of the unit's file.
  *
+ * <p>A cache that fills quickly looks like a leak. So a successor of the same size starts at once, but gets the calls
+ * only when live data has reached 88%, or the old process fails. If that does not happen within three minutes, the
+ * successor is stopped.
+ *
  * @param name the name of the bundle, and the end of the incident's id
  * @param option the size that was too small; the heap for an exceeded limit
  * @param facts for the description of the bundle

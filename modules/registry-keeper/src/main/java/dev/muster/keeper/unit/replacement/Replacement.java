@@ -12,7 +12,13 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The progress of one replacement, from its announcement to its outcome. {@link UnitProcesses} takes the steps. No I/O; not thread-safe. */
+/**
+ * The progress of one replacement, from its announcement to its outcome. {@link UnitProcesses} takes the steps. No I/O;
+ * not thread-safe.
+ *
+ * <p>If the old process hangs or exits, its successor stays. If the registry fails meanwhile, both processes wait for
+ * the switch, and callers stay with the old port until the registry returns.
+ */
 public final class Replacement {
     static final int MAX_ATTEMPTS = 3;
     private static final Duration BACKOFF = Duration.ofSeconds(1);
