@@ -17,6 +17,14 @@ import java.util.function.LongSupplier;
  * <p>A young collection leaves old garbage behind, and an idle JVM does not collect at all. So the breaker asks for a
  * full collection before it opens, and to learn when it can close. These stop the node, so they are rationed. If none
  * is due, the breaker trusts the measurement that it has.
+ *
+ * <p>The thresholds depend on the size of the heap. Up to 200 MiB, the breaker opens at 80 %, is critical at 90 %, and
+ * closes below 75 %. With 256 MiB, these levels are 216, 236 and 206 MiB. From 400 MiB on, they are 90 %, 95 % and 87.5
+ * %. Only the heap can be critical; the node then admits only 1 MB of further connections, watches and waiters.
+ *
+ * <p>The breaker stays closed if the full collection brings the heap below the level at which it closes. Between two
+ * collections, garbage alone can open it for some seconds. While it is open, the overview of the fleet is dropped, a
+ * session with many requests is slowed down, and a watch with a long list waits.
  */
 public final class CircuitBreaker {
     static final Duration MIN_OPEN = Duration.ofSeconds(1);

@@ -16,6 +16,10 @@ import java.util.function.LongSupplier;
  *
  * <p>Entries with the same task belong to one call. A task runs on any thread, without a lock of this class, and must
  * neither block nor throw.
+ *
+ * <p>A caller is overdue if it has not taken a gRPC message for 30 s, or if its request of more than a few KB has
+ * waited that long. Of a connection from a follower, only that call is closed. The log names five evicted callers a
+ * minute. A stream whose client does not read gives its requests back when its session ends.
  */
 public final class Holders {
     /** Evicting a smaller call frees no more than its repetition takes. */

@@ -19,6 +19,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Clients have their own part, so that large requests and answers keep nobody from connecting or renewing. Answers
  * get what the others leave. One answer at a time may exceed that, so a single caller gets an answer of any size.
+ *
+ * <p>The port of {@code http.monitoring} has its own budget of 12 MB. A node that admits no further client also refuses
+ * new connections of the other nodes to its client port, so they cannot forward further calls to it. Replication has
+ * its own port, and goes on.
  */
 public final class MemoryBudget {
     /** After this time a call that holds a request or an unread answer is evicted, if another demand is refused. */

@@ -6,7 +6,14 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Turns a command of hosts.sh and the facts of its hosts into steps. Nothing is changed before all hosts are validated. */
+/**
+ * Turns a command of hosts.sh and the facts of its hosts into steps. Nothing is changed before all hosts are validated.
+ *
+ * <p>Without a local JDK, the plan is computed on the first host that answers. The setting {@code peers} lists a host
+ * by name if all hosts resolve that name to the same address, and otherwise by address. When a host for services gets a
+ * node, {@code MUSTER_ENDPOINTS} in its {@code /etc/muster/environment} is commented out, unless the variable names all
+ * members.
+ */
 final class Planner {
     private static final String DEFAULT_NAME = "muster";
 

@@ -6,6 +6,21 @@
  *
  * <p>The packages {@code registration} and {@code keyspace} use {@code session}, and {@code lock} uses {@code view}. They, {@code
  * event} and {@code admin} reach the nodes through {@code connection}. All use {@code loop} and {@code mapping}.
+ *
+ * <p>After a restore, a client accepts a successor of its cluster: one that descends from it through one or more
+ * restores, or a later restore that has a common ancestor with it. The ordinal of a successor is not lower. The proof
+ * is the {@code RESTORED} events among the last 10,000 events of the backup, and that of the restore itself.
+ *
+ * <p>A client knows a cluster as replaced if it has left that cluster for a later restore, or if that cluster is an
+ * ancestor of its own or an earlier restore. A node of such a cluster counts as failed, also for lookups and locks.
+ * While a client has a session or a view, so does each node of another cluster than theirs.
+ *
+ * <p>A refusal for lack of memory lacks {@code try_another_node} if the leader has refused a forwarded call, because
+ * every node forwards to the same leader. Clients then retry the call after a second.
+ *
+ * <p>A list arrives in one message. A lookup has to end within its timeout, while a view waits as long as its list
+ * keeps arriving, at 256 KiB in 3 s or faster. A list of more than 1 MiB comes from the client's preferred node, and
+ * not through the session.
  */
 @NullMarked
 package dev.muster.client.internal;

@@ -6,7 +6,14 @@ import dev.muster.core.Quota;
 import dev.muster.core.name.ServiceName;
 import dev.muster.internal.v1.Command;
 
-/** Recognizes a principal that leaks leases, sessions or locks, none of which belong to its namespace. Stateless. */
+/**
+ * Recognizes a principal that leaks leases, sessions or locks, none of which belong to its namespace. Stateless.
+ *
+ * <p>A principal leaks leases and sessions if it has more leases than the cluster has leases with instances, and the
+ * surplus takes more than 1/64 of the quota. It leaks locks if it holds more than half of all locks, and the namespace
+ * {@code locks} has grown by more than 1/64 of the quota. The refusal names the principal with its number of leases or
+ * locks.
+ */
 final class Leaks {
     private Leaks() {}
 

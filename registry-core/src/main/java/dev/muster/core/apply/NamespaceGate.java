@@ -12,7 +12,15 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 
-/** Judges an operation by the namespaces that it has enlarged, from feature level 6 on. See {@link NamespaceShares}. Stateless. */
+/**
+ * Judges an operation by the namespaces that it has enlarged, from feature level 6 on. See {@link NamespaceShares}.
+ * Stateless.
+ *
+ * <p>With a quota of 64 MiB, a namespace that is no larger than its baseline can write up to a use of 68 MiB, one with
+ * up to 1 MiB of growth up to 66 MiB, and any other up to 64 MiB. The allowance for small growth applies only if the
+ * other namespaces together, or leases without instances, take more than 1/64 of the quota. A single namespace can fill
+ * the whole quota. The baselines are forgotten when the use falls below 15/16 of the quota again.
+ */
 final class NamespaceGate {
     private NamespaceGate() {}
 

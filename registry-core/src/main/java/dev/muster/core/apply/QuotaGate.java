@@ -23,6 +23,8 @@ import java.util.Map;
  *
  * <p>What a full registry needs to stay right may use the reserve. The second half of the reserve is kept for sessions and for the
  * programs of the registry itself, so that leaked locks or leases cannot lock an operator out. Stateless.
+ *
+ * <p>A write that is always accepted still stores its result, also beyond the reserve: one for each session.
  */
 final class QuotaGate {
     /** A restarted process may register a little more than before, such as a longer address or version. */

@@ -15,6 +15,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The results are in the state, because callers repeat a request just when a node is lost. A session for each HTTP
  * client would need somebody to renew it.
+ *
+ * <p>The results have a budget of their own, outside of quota and reserve: the newest 10,000, however full the quota
+ * is. They take about 6 MiB with UUIDs as keys, and about 29 MiB with the longest keys and the largest batches. They
+ * count as data in the memory budget of a node.
  */
 final class RequestKeyGate {
     private RequestKeyGate() {}

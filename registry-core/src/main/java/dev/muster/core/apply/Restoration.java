@@ -21,6 +21,16 @@ import dev.muster.v1.Restore;
  *
  * <p>The cluster chooses the id of the epoch, because one from the restoring tool would have to be carried between
  * machines. The feature level of the backup stays, because an older backup is the way back to an older release.
+ *
+ * <p>The ordinal of the new epoch is the number of days since 1 January 2025 (UTC), and the revisions begin at 10^10
+ * plus the microsecond of that day, so two restores of one day have the same ordinal. Fencing tokens rise if the clocks
+ * are right within a second, and a cluster averages fewer than 300,000 changes a second. If the clock is before 2025,
+ * after August 2049 or behind the start of the backup's epoch, the restore continues with the next ordinal, as below
+ * level 4.
+ *
+ * <p>A lease of the backup ends at the restore, unless it has an instance, or an event that its client has begun and
+ * not ended. The pause of locks begins when the restored cluster has a leader, and again with each new leader until it
+ * has passed once.
  */
 final class Restoration {
     private Restoration() {}

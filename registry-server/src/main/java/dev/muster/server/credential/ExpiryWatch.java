@@ -24,6 +24,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An entry stays for a day after its last use, so that it covers a daily job and a client that the expiry has cut off. It
  * goes sooner if the credential is revoked, or if its client presents a later certificate.
+ *
+ * <p>The entry of a renewed certificate goes 2 minutes after its last use, if the same address presents the new one. A
+ * credential that is valid for 3 days or less in total is short-lived, and also goes 2 minutes after its last use. A
+ * node cannot know the age of a token, so it also counts one as short-lived that had at most 3 days left at the start
+ * of the node. A node keeps 2,000 entries: those that expire first, short-lived ones last.
  */
 public final class ExpiryWatch {
     public static final String CERTIFICATE = "certificate";

@@ -24,6 +24,9 @@ import java.util.stream.Stream;
  *
  * <p>A member can pass all its own checks while packets to it are lost, or while it applies no entries. Metrics would
  * show a lag but not its cause, and events also reach operators without Prometheus.
+ *
+ * <p>While nothing is written, the client ports of the others are called only every five seconds. So the leader can
+ * need 15 s longer to notice that only the client port of a member fails.
  */
 final class PeerMonitor {
     /** The runs between two status calls to a healthy member whose pings carry its health. */

@@ -13,6 +13,11 @@ import java.util.function.Consumer;
  *
  * <p>The check has a file of its own, because an idle cluster writes nothing to its log. The node goes on voting and
  * does not end: a restart repairs no disk.
+ *
+ * <p>A healthy follower calls its own client port only every five seconds. So a node without clients can need 5 s
+ * longer to notice that its own port fails.
+ *
+ * <p>The client port counts as failed only if it neither serves clients nor answers the node itself.
  */
 final class SelfProbe {
     /** The operations of the node that this probe needs. */

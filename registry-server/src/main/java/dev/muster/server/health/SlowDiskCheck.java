@@ -17,6 +17,9 @@ import java.util.function.IntSupplier;
  *
  * <p>A disk counts as fast only if it has been fast for a while. Otherwise leadership would move in circles between equal
  * disks that are slow only while their node leads. Confined to one thread.
+ *
+ * <p>The other disk has to have taken a quarter of the leader's time or less in the last two minutes. Leadership goes
+ * to the fastest disk whose node has no fault.
  */
 final class SlowDiskCheck {
     /**

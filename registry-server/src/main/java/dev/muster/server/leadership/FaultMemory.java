@@ -7,6 +7,10 @@ import java.time.Duration;
  * What a node remembers of one kind of fault. Some faults show only while a node leads, so a follower cannot know whether they are over.
  * After a step-down the node therefore counts as unfit for a backoff, and does not step down for that fault again. The backoff doubles
  * until the fault is forgotten. All times are monotonic nanoseconds. Not thread-safe.
+ *
+ * <p>The backoff is at most 10 minutes, or 4 hours after a slow disk or congestion. {@code muster leader transfer}
+ * ignores it. If the fault remains, that command warns, and the node steps down again. A node of an older release
+ * counts as fit even if its disk is full.
  */
 final class FaultMemory {
     /** A fault is forgotten when it has not shown for this time and one further backoff. */

@@ -16,6 +16,10 @@ import java.util.function.LongSupplier;
  * the current use, so that instances can return after an outage. A node that has just started has to tell an inherited
  * quota from the default of a larger heap, which falls at once. The state has no field for that, so the size tells: a
  * default is a whole number of MiB, and an inherited quota is not.
+ *
+ * <p>The quota rises only while all members have told the leader their heaps. An inherited quota keeps room for the
+ * peak only up to half of the smallest heap, and a leader does not lower it in the first day after its start. The
+ * default of a larger heap falls to the new default, or to the current use if that is higher.
  */
 public final class DefaultQuota {
     private final Consumer<SetQuota> propose;

@@ -23,6 +23,9 @@ import org.slf4j.LoggerFactory;
  * Runs the {@link CircuitBreaker} of a node after each garbage collection. Direct memory has no such event, so a timer
  * runs the breaker, too. Has a thread of its own, because a burst of requests fills a heap within a second.
  * Thread-safe.
+ *
+ * <p>The timer runs four times a second. The JVM limits the direct memory to the size of the heap, unless
+ * {@code -XX:MaxDirectMemorySize} is set.
  */
 public final class MemoryMonitor implements AutoCloseable {
 

@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A restore changes the id of a cluster, so the name is compared. A list of former ids in the state would need a
  * feature level. No key of the manifest makes the exit code final, because keepers of earlier releases would refuse it
  * after a rollback.
+ *
+ * <p>After a reboot, a replaced node runs for up to 10 s, only to tell members that were down. For the same reason, a
+ * node with {@code standby} that finds no leader at its start waits up to 10 s for all members.
  */
 public final class StandbyCheck {
     /** How long a start waits for a site that does not answer. */

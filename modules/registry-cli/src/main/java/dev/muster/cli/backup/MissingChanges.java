@@ -20,6 +20,10 @@ import java.util.TreeMap;
  * Warns of backups that lack a change of keyspaces or of the feature level. Each folder with regular backups is judged by its own
  * report, because a restore takes the newest file of any one of them. Without such a folder, a followed backup is enough, or one that
  * a node has sent. Stateless.
+ *
+ * <p>The warning changes no exit code. A node forgets the backups that it has sent when it restarts. A change that
+ * cannot repeat numbers, such as an advance below the ceiling, is noticed only while it is among the last 10,000
+ * events.
  */
 public final class MissingChanges {
     private static final String CHANGE = "the last change of keyspaces or of the feature level";

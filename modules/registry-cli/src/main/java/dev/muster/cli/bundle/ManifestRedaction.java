@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reduces manifests to the values that are known to be no secrets. Applications get their secrets as arguments and variables, in
  * forms that no pattern can recognize. The values of unknown keys are replaced, too. Pure functions.
+ *
+ * <p>Of the commands, only the programs stay; {@code muster server} and {@code muster backup} keep their arguments.
+ * Metadata, queries of URLs and environment variables lose their values, except for the variables of Muster, the
+ * locale, and the sizes and switches of the JVM.
  */
 final class ManifestRedaction {
     private static final Pattern PLAIN = Pattern.compile(

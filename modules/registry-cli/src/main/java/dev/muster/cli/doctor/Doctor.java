@@ -17,7 +17,20 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Decides what has to be checked on a host and in its cluster. Immutable. */
+/**
+ * Decides what has to be checked on a host and in its cluster. Immutable.
+ *
+ * <p>On the host of a node, the doctor checks whether the next start would accept the configuration; the free space and
+ * speed of the disk of {@code data}; the permissions and owners of the data directory and of private keys; the limits
+ * of the running node for files, processes and threads; whether a name of the host leads to loopback; and whether a
+ * standby site has replaced the node. There, {@code peers} are the endpoints, and the Raft ports are checked too.
+ * Running nodes report the ports between them.
+ *
+ * <p>On each host, it checks the keeper's connection to the registry, and units that do not run, have needed more
+ * memory, or are not listed or listed twice. It also checks the names and client ports of all nodes, the clocks, and
+ * whether certificates are readable, matching and trusted. It reports different releases, missing or stale backups,
+ * clients whose credentials expire, and what {@code muster status} shows.
+ */
 public final class Doctor {
     private static final Duration LIMIT = Duration.ofSeconds(10);
     private static final Duration HTTP_TIMEOUT = Duration.ofSeconds(5);

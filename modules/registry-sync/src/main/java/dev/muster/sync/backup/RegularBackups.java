@@ -24,6 +24,14 @@ import java.util.concurrent.TimeUnit;
  * Implements {@code muster backup run}: runs a {@link BackupRound} whenever a backup is due or a change needs one, and
  * reports the results, until the user stops the command. Rounds run on a thread of their own, so that one that hangs is reported, too. Not
  * thread-safe.
+ *
+ * <p>After a failure, the next attempt follows within 10 s, and the pause doubles up to ten minutes. A new cluster or
+ * epoch is saved within a minute. Backups with a future time are neither counted nor deleted. At the time limit of
+ * {@code --then}, the program is killed with all its children.
+ *
+ * <p>At most one backup after a change is saved in 30 s, and the last three are kept also after a failure. A command
+ * that was stopped saves such a backup after its start. A round that still runs, such as a slow {@code --then}, delays
+ * it. After a restore, that backup is the first scheduled one.
  */
 public final class RegularBackups {
     /** While this process waits for the next backup, the computer can sleep, and its clock and the cluster can change. */
