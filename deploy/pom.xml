@@ -392,10 +392,20 @@
                     <data>
                       <src>${project.build.directory}/muster-${project.version}/bin</src>
                       <type>directory</type>
+                      <excludes>launcher/**</excludes>
                       <mapper>
                         <type>perm</type>
                         <prefix>/opt/muster/bin</prefix>
                         <filemode>755</filemode>
+                      </mapper>
+                    </data>
+                    <data>
+                      <src>${project.build.directory}/muster-${project.version}/bin/launcher</src>
+                      <type>directory</type>
+                      <mapper>
+                        <type>perm</type>
+                        <prefix>/opt/muster/bin/launcher</prefix>
+                        <filemode>644</filemode>
                       </mapper>
                     </data>
                     <data>

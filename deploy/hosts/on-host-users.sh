@@ -18,7 +18,7 @@ check_units() {
     echo "problem the node has its data in $(words_of data) (expected: /var/lib/muster); move or mount the data there"
   fi
   for file in /etc/muster "$manifests" "$tls" "$tls/environment" "$environment" "$settings" /etc/muster/start-keeper \
-    "$programs"/ "$programs"/bin/muster "$programs"/lib; do
+    "$programs"/ "$programs"/bin/muster "$programs"/bin/launcher "$programs"/bin/launcher/* "$programs"/lib; do
     if [[ -e $file ]] && { [[ $(stat -L -c %U -- "$file") == muster ]] || runuser -u muster -- test -w "$file"; }; then
       echo "problem services can change $file (expected: only root); review it, and run: chown root $file; chmod go-w $file"
     fi

@@ -79,7 +79,7 @@ make_plan() {
   for host in "${hosts[@]}"; do
     if grep -qxF "survey $host answered" "$work/facts"; then
       if on "$host" run_planner "$main" >"$work/plan" 2>"$work/$host.err" < <(tar -c -C "$work" facts \
-        -C "$distribution" bin/muster lib/registry-cli.classpath "lib/${jars[0]##*/}"); then return; fi
+        -C "$distribution" bin/muster bin/launcher lib/registry-cli.classpath "lib/${jars[0]##*/}"); then return; fi
     fi
     echo "$host: $(errors_of "$host")" >>"$work/plan.err"
   done

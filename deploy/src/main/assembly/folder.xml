@@ -9,8 +9,16 @@
   <fileSets>
     <fileSet>
       <directory>src/main/dist/bin</directory>
+      <excludes>
+        <exclude>launcher/**</exclude>
+      </excludes>
       <outputDirectory>bin</outputDirectory>
       <fileMode>0755</fileMode>
+    </fileSet>
+    <fileSet>
+      <directory>src/main/dist/bin/launcher</directory>
+      <outputDirectory>bin/launcher</outputDirectory>
+      <fileMode>0644</fileMode>
     </fileSet>
     <fileSet>
       <directory>.</directory>

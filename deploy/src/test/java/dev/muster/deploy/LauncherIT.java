@@ -91,6 +91,16 @@ final class LauncherIT {
                 .doesNotContain("--sun-misc-unsafe-memory-access=allow");
     }
 
+    @Tag("integration")
+    @Test
+    void optionsOfTheUserWinOverThoseInTheOptionFiles() throws Exception {
+        Map<String, String> own = Map.of("MUSTER_JAVA_OPTS", "-XX:MaxGCPauseMillis=77 -XX:+PrintCommandLineFlags");
+
+        Result result = run(Path.of(System.getProperty("java.home")), own, "server", "--help");
+
+        assertThat(result.text()).contains("-XX:MaxGCPauseMillis=77 ", "-XX:InlineSmallCode=500 ");
+    }
+
     @Test
     @Tag("system")
     void programLearnsWhetherItsOutputIsATerminal() throws Exception {
@@ -172,6 +182,8 @@ final class LauncherIT {
         Result result = Script.run(folder, Map.of("JAVA_HOME", jdk("17").toString()), second.toString(), "x");
 
         assertThat(result.lines()).endsWith("dev.muster.cli.Main", "x");
+        Result lock = Script.run(folder, Map.of("JAVA_HOME", jdk("17").toString()), second.toString(), "lock");
+        assertThat(lock.lines()).contains("-XX:+UseSerialGC").endsWith("dev.muster.cli.Main", "lock");
     }
 
     @Tag("integration")
@@ -276,10 +288,15 @@ final class LauncherIT {
         return Script.run(folder, all, command);
     }
 
-    /** A JDK of this version that prints its arguments, one a line. */
+    /** A JDK of this version that prints its arguments, one a line, and the options in place of a file of the launcher. */
     private Path jdk(String version) throws IOException {
         Path jdk = folder.resolve("jdk " + version);
-        Script.write(jdk.resolve("bin/java"), "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
+        Script.write(jdk.resolve("bin/java"), """
+                #!/bin/sh
+                for word; do
+                  case $word in @/*.options) grep '^[^#]' "${word#@}" ;; *) printf '%s\\n' "$word" ;; esac
+                done
+                """);
         Files.writeString(jdk.resolve("release"), "IMPLEMENTOR=\"x\"\nJAVA_VERSION=\"" + version + "\"\n");
         return jdk;
     }

@@ -28,8 +28,9 @@ final class MemoryLimitIT {
 
     @BeforeEach
     void install() throws IOException {
-        String launcher = Files.readString(HOME.resolve("bin/muster"));
-        Script.write(folder.resolve("bin/muster"), launcher.replace("/proc/self/", "./"));
+        Script.write(folder.resolve("bin/muster"), Files.readString(HOME.resolve("bin/muster")));
+        String sizing = Files.readString(HOME.resolve("bin/launcher/memory.sh"));
+        Script.write(folder.resolve("bin/launcher/memory.sh"), sizing.replace("/proc/self/", "./"));
         Files.createSymbolicLink(folder.resolve("lib"), HOME.resolve("lib"));
         Script.write(folder.resolve("jdk/bin/java"), """
                 #!/bin/sh
