@@ -97,7 +97,9 @@ public final class Compare {
         Duration length =
                 left.stream().map(step -> step.length(options.scale())).reduce(rehearsals, Duration::plus);
         long minutes = length.plusSeconds(59).toMinutes();
-        System.err.printf("%d steps, about %d h %02d min%n", left.size(), minutes / 60, minutes % 60);
+        System.err.printf(
+                "%d steps, about %d h %02d min if each warm-up takes its maximum%n",
+                left.size(), minutes / 60, minutes % 60);
     }
 
     private List<Plan.Step> stepsLeft() {

@@ -25,13 +25,17 @@ record Options(
         Path folder) {
     private static final String USAGE = """
             usage: compare.sh [--fleet] [--quick] [--smoke] [--warm-up S] [--rounds N] [--faults N] [--clients N]
-                              [--only WORK] [--system NAME] [--previous] [--lost-host] [--no-build] [--dry-run]
+                              [--watch-rate N] [--only WORK] [--system NAME] [--previous] [--lost-host] [--no-build]
+                              [--dry-run]
 
               --fleet        the workloads that fleets feel, on one cluster for each system, with a table of ratios
-              --quick        two rounds, 10 seconds of warm-up, and three workloads unless --only selects others: less
-                             than ten minutes
+              --quick        two rounds, at most 10 seconds of warm-up, and three workloads unless --only selects others:
+                             less than ten minutes
               --smoke        one round, no warm-up, one second each: tests the benchmark, its figures mean nothing
-              --warm-up S    seconds of load before the measurement of each workload (60)
+              --warm-up S    the most seconds of load before the measurement of each workload (60); a warm-up ends
+                             earlier when the JIT compilers take less than 5 % of the CPU time
+              --watch-rate N changes a second for the delay of watches at each node without a burst (20); 100 shortens
+                             that measurement from 50 to 10 seconds
               --rounds N     alternating rounds (5)
               --faults N     kills and pauses of the leader, over all rounds (20)
               --clients N    clients that return (5000), that storm (10000), and that stay connected (20000)
@@ -72,6 +76,7 @@ record Options(
                 case "--fleet" -> fleet = true;
                 case "--smoke" -> scale = Scale.SMOKE;
                 case "--warm-up" -> scale = scale.warmUp(Duration.ofSeconds(number(word, words)));
+                case "--watch-rate" -> scale = scale.watchRate(positiveNumber(word, words));
                 case "--rounds" -> scale = scale.rounds(number(word, words));
                 case "--faults" -> scale = scale.faults(number(word, words));
                 case "--clients" -> scale = scale.clients(number(word, words));
@@ -122,6 +127,15 @@ record Options(
                 System.exit(3);
             }
         }
+    }
+
+    private static int positiveNumber(String option, Iterator<String> words) {
+        int number = number(option, words);
+        if (number <= 0) {
+            System.err.println(option + ": " + Integer.toUnsignedString(number) + " (expected: a positive number)");
+            System.exit(3);
+        }
+        return number;
     }
 
     private static int number(String option, Iterator<String> words) {

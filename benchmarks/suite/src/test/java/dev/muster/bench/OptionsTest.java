@@ -64,6 +64,25 @@ final class OptionsTest {
     }
 
     @Test
+    void lostHostSelectsItsTwoWorksUnlessSomeAreNamed() {
+        assertThat(workloads("--lost-host")).hasSize(2);
+        assertThat(workloads("--lost-host", "--only", "30 writers")).hasSize(1);
+    }
+
+    @Test
+    void firstMinuteMemoryAndDelaysShareOneCluster() {
+        Options options = Options.parse(
+                new String[] {"--fleet", "--only", "after a burst", "--only", "memory", "--only", "first minute"},
+                Path.of("."));
+
+        assertThat(options.suites().stream().filter(options::wants))
+                .singleElement()
+                .satisfies(suite -> assertThat(suite.workloads())
+                        .startsWith("first minute of registrations, 64 clients", "memory with 100000 instances")
+                        .hasSize(5));
+    }
+
+    @Test
     void numberOfClientsAppliesToAllWorksWithManyConnections() {
         assertThat(workloads("--clients", "77", "--only", "77")).hasSize(7);
     }

@@ -30,7 +30,7 @@ public enum Figure {
     /** The same with the best writer that the benchmark has for the system. */
     BEST_GAP_MILLIS("best gap ms", Better.LOWER),
     /** The same of the median writer among many. */
-    MEDIAN_GAP_MILLIS("median gap ms", Better.LOWER),
+    MEDIAN_GAP_MILLIS("p50 gap ms", Better.LOWER),
     /** The total time. */
     SECONDS("seconds", Better.LOWER),
     /** The total time of the first run, in which the servers are not warm. */
@@ -61,6 +61,12 @@ public enum Figure {
     SERVER_CPU_PER_MINUTE("srv s/min", Better.LOWER),
     /** CPU time of the servers per minute without load. */
     IDLE_CPU_PER_MINUTE("idle s/min", Better.LOWER),
+    /** The share of the JIT compilers in the CPU time of the servers during the measurement. */
+    SERVER_COMPILER_PERCENT("srv JIT %", Better.LOWER),
+    /** The same of the load generator. */
+    CLIENT_COMPILER_PERCENT("cli JIT %", Better.LOWER),
+    /** The time until the JIT compilers had settled, or the longest warm-up if they had not. */
+    WARM_UP_SECONDS("warm-up s", Better.LOWER),
     /** Resident memory, the mean of the nodes. */
     RESIDENT_MEGABYTES("RSS MB/node", Better.LOWER),
     /** Live heap after a full garbage collection, the mean of the nodes. */

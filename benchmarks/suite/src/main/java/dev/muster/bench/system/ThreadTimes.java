@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The CPU time of the threads of a process, from /proc. Immutable. */
 public final class ThreadTimes {
+    private static final String COMPILER = " compiler";
+
     private final Map<Long, Usage> byThread;
 
     /**
@@ -25,6 +27,11 @@ public final class ThreadTimes {
      * @param runs how often they got a processor
      */
     public record Usage(String kind, double seconds, long runs) {
+        /** Whether these are threads of a JIT compiler. */
+        public boolean isCompiler() {
+            return kind.endsWith(COMPILER);
+        }
+
         private Usage plus(Usage other) {
             return new Usage(kind, seconds + other.seconds, runs + other.runs);
         }
@@ -70,12 +77,22 @@ public final class ThreadTimes {
 
     private static String kind(String name) {
         if (name.startsWith("C1 ") || name.startsWith("C2 ")) {
-            return name.substring(0, 2) + " compiler";
+            return name.substring(0, 2) + COMPILER;
         }
         if (name.startsWith("G1 ") || name.startsWith("GC ") || name.equals("VM Thread")) {
             return "GC and safepoints";
         }
         return name.replaceAll("[0-9]+", "#");
+    }
+
+    /** The share of the JIT compilers in the CPU time of these threads, in percent. 0 if they have used none. */
+    public static double compilerPercent(List<Usage> threads) {
+        double all = threads.stream().mapToDouble(Usage::seconds).sum();
+        double compilers = threads.stream()
+                .filter(Usage::isCompiler)
+                .mapToDouble(Usage::seconds)
+                .sum();
+        return all > 0 ? compilers / all * 100 : 0;
     }
 
     /** What each kind of thread has used since the earlier reading, the most first. Threads that have ended are missing. */

@@ -44,6 +44,10 @@ final class CpuUsage {
                     () -> ThreadTimes.of(ProcessHandle.current().pid()));
         }
 
+        List<ThreadTimes.Usage> usedByKind() {
+            return threads.get().since(firstThreads);
+        }
+
         double used() {
             return seconds.getAsDouble() - firstSeconds;
         }
@@ -90,6 +94,26 @@ final class CpuUsage {
                 operations);
     }
 
+    /** Adds the share of the JIT compilers in the CPU time of the servers and of the clients. */
+    Figures addCompilersTo(Figures figures) {
+        return figures.and(Figure.SERVER_COMPILER_PERCENT, serverCompilerPercent())
+                .and(Figure.CLIENT_COMPILER_PERCENT, clientCompilerPercent());
+    }
+
+    double serverCompilerPercent() {
+        return compilerPercent(servers);
+    }
+
+    double clientCompilerPercent() {
+        return compilerPercent(clients);
+    }
+
+    private static double compilerPercent(List<Reading> processes) {
+        return ThreadTimes.compilerPercent(processes.stream()
+                .flatMap(process -> process.usedByKind().stream())
+                .toList());
+    }
+
     /** The whole CPU time of the clients. */
     double clientSeconds() {
         return used(clients);
@@ -113,7 +137,7 @@ final class CpuUsage {
         StringBuilder text =
                 new StringBuilder(String.format(Locale.ROOT, "%.2f s, %d operations%n", seconds, operations));
         for (Reading process : Stream.concat(servers.stream(), clients.stream()).toList()) {
-            List<ThreadTimes.Usage> kinds = process.threads().get().since(process.firstThreads());
+            List<ThreadTimes.Usage> kinds = process.usedByKind();
             double living =
                     kinds.stream().mapToDouble(ThreadTimes.Usage::seconds).sum();
             long runs = kinds.stream().mapToLong(ThreadTimes.Usage::runs).sum();

@@ -77,7 +77,7 @@ final class FailoverSuite implements ShareableSuite {
     public void measure(Trial trial, Cluster cluster) throws Exception {
         try (Target target = cluster.connect()) {
             WARM_UP.fill(target);
-            trial.warmUp(target, WARM_UP);
+            WarmUp.of(trial, cluster).settle(WarmUp.changes(target, WARM_UP));
         }
         try (SteadyWriter writer = SteadyWriter.start(cluster.writer())) {
             for (int i = 0; i < trial.scale().faultsPerRound(); i++) {

@@ -42,6 +42,11 @@ public final class FleetRows {
         return new ReturnSuite(scale.clients().returning());
     }
 
+    /** The registrations in the first minute, and the memory. */
+    static FirstMinuteSuite firstMinute(Scale scale) {
+        return new FirstMinuteSuite(scale.fleetSize());
+    }
+
     static String events(Scale scale) {
         return "events to " + Collections.max(scale.watchers()) + " watchers";
     }
@@ -49,10 +54,20 @@ public final class FleetRows {
     /** The lines of the table of ratios. */
     public static List<Comparison> comparisons(Scale scale) {
         String returning = returning(scale).workloads().get(0);
+        String memory = firstMinute(scale).memory();
         List<Comparison> all = new ArrayList<>(List.of(
-                new Comparison(MANY_CLIENTS, Figure.OPERATIONS_PER_SECOND, PEERS),
+                new Comparison(FirstMinuteSuite.REGISTRATIONS, Figure.OPERATIONS_PER_SECOND, ETCD),
+                new Comparison(FirstMinuteSuite.REGISTRATIONS, Figure.OPERATIONS_PER_SECOND, ZOOKEEPER),
+                new Comparison(FirstMinuteSuite.REGISTRATIONS, Figure.OPERATIONS_PER_SECOND, PREVIOUS),
+                new Comparison(memory, Figure.RESIDENT_MEGABYTES, ETCD),
+                new Comparison(memory, Figure.RESIDENT_MEGABYTES, ZOOKEEPER),
+                new Comparison(memory, Figure.RESIDENT_MEGABYTES, PREVIOUS),
+                new Comparison(MANY_CLIENTS, Figure.OPERATIONS_PER_SECOND, ETCD),
+                new Comparison(MANY_CLIENTS, Figure.OPERATIONS_PER_SECOND, ZOOKEEPER),
                 new Comparison(MANY_CLIENTS, Figure.OPERATIONS_PER_SECOND, PREVIOUS),
                 new Comparison(new CrashSuite().workloads().get(0), Figure.LONGEST_MILLIS, PEERS),
+                new Comparison(LONE_WRITE, Figure.OPERATIONS_PER_SECOND, ETCD),
+                new Comparison(LONE_WRITE, Figure.OPERATIONS_PER_SECOND, PREVIOUS),
                 new Comparison(LONE_WRITE, Figure.P50_MILLIS, ETCD),
                 new Comparison(LONE_WRITE, Figure.P50_MILLIS, ZOOKEEPER),
                 new Comparison(LONE_LOOKUP, Figure.OPERATIONS_PER_SECOND, ZOOKEEPER),

@@ -20,11 +20,11 @@ import java.util.function.LongFunction;
 import java.util.stream.Stream;
 
 /**
- * Measures throughput and latency of registrations and consistent lookups with a fixed number of requests in flight.
+ * Measures throughput and latency of registrations and consistent lookups with a fixed number of requests in flight. Each of 64
+ * clients has one registration in flight. The resident memory depends on the throughput, so systems are compared by that of
+ * {@link FirstMinuteSuite}.
  */
 final class LoadSuite implements ShareableSuite {
-    /** With less load, a JVM does not compile all hot methods during the warm-up. */
-    private static final int MIN_LOAD = 64;
     /** Bounded, because all instances must fit into a registry with the default limits. */
     private static final int MAX_NEW_IN_WARM_UP = 300_000;
 
@@ -77,9 +77,7 @@ final class LoadSuite implements ShareableSuite {
 
     @Override
     public Duration length(Scale scale) {
-        return scale.warmUp()
-                .multipliedBy(workload.inFlight() < MIN_LOAD ? 2 : 1)
-                .plus(scale.time());
+        return scale.warmUp().plus(scale.time());
     }
 
     @Override
@@ -87,14 +85,28 @@ final class LoadSuite implements ShareableSuite {
         AtomicLong numbers = new AtomicLong();
         try (Target target = workload.connect(cluster)) {
             READ.fill(target, workload.clients() == 1 ? READ.count() : workload.clients());
-            if (workload.inFlight() < MIN_LOAD) {
-                workload.warmUp(target, MIN_LOAD, trial.scale(), numbers);
+            WarmUp warmUp = WarmUp.of(trial, cluster);
+            WarmUp.Load own = workload.warmUp(target, workload.inFlight(), numbers);
+            if (workload.inFlight() < WarmUp.HIGH_LOAD) {
+                warmUp.settleBoth(workload.warmUp(target, WarmUp.HIGH_LOAD, numbers), own);
+            } else {
+                warmUp.settle(own);
             }
-            workload.warmUp(target, workload.inFlight(), trial.scale(), numbers);
-            CpuUsage cpu = CpuUsage.start(cluster);
-            ClosedLoop.Result result = workload.run(target, trial.scale().time(), numbers);
+            Figures figures = measureEnough(trial.scale(), cluster, target, numbers);
             trial.report(
-                    workload.name(), figures(result, cpu).and(Figure.RESIDENT_MEGABYTES, Memory.residentOf(cluster)));
+                    workload.name(), warmUp.addTo(figures.and(Figure.RESIDENT_MEGABYTES, Memory.residentOf(cluster))));
+        }
+    }
+
+    /** Repeats the measurement with twice the time until it has enough operations for a p99. */
+    private Figures measureEnough(Scale scale, Cluster cluster, Target target, AtomicLong numbers)
+            throws InterruptedException {
+        for (Duration time = scale.time(); ; time = time.multipliedBy(2)) {
+            CpuUsage cpu = CpuUsage.start(cluster);
+            ClosedLoop.Result result = workload.run(target, time, numbers);
+            if (result.operations() >= scale.samples()) {
+                return cpu.addCompilersTo(figures(result, cpu));
+            }
         }
     }
 
@@ -127,11 +139,11 @@ final class LoadSuite implements ShareableSuite {
             return clients == 1 ? cluster.connect() : ManyTargets.connect(cluster, clients);
         }
 
-        void warmUp(Target target, int load, Scale scale, AtomicLong numbers) throws InterruptedException {
-            if (!scale.warmUp().isZero()) {
-                var unused = ClosedLoop.run(
-                        load, scale.warmUp(), numbers, operations(target, number -> registerSome(target, number)));
-            }
+        WarmUp.Load warmUp(Target target, int load, AtomicLong numbers) {
+            return time -> {
+                var unused =
+                        ClosedLoop.run(load, time, numbers, operations(target, number -> registerSome(target, number)));
+            };
         }
 
         ClosedLoop.Result run(Target target, Duration time, AtomicLong numbers) throws InterruptedException {

@@ -27,11 +27,8 @@ final class LockSuite implements ShareableSuite {
             Workload.waiters(10),
             Workload.waiters(1000));
 
-    /** Runs once on each cluster, whatever is selected, so that JVMs compile the code for locks. */
-    private static final Workload WARM_UP = Workload.contenders(16);
-
-    /** The shortest warm-up of each workload, in which its contenders connect and queue up. */
-    private static final Duration SETTLING = Duration.ofSeconds(2);
+    /** The time before the warm-up of each workload, in which its contenders connect and queue up. */
+    private static final Duration QUEUING = Duration.ofSeconds(2);
 
     /** An estimate for all workloads together: start and end of the clients, and counts that go on after their time. */
     private static final Duration OVERHEAD = Duration.ofSeconds(20);
@@ -64,34 +61,33 @@ final class LockSuite implements ShareableSuite {
 
     @Override
     public Duration length(Scale scale) {
-        return SETTLING.plus(scale.time())
-                .multipliedBy(WORKLOADS.size())
+        return QUEUING.plus(scale.time())
                 .plus(scale.warmUp())
+                .multipliedBy(WORKLOADS.size())
                 .plus(OVERHEAD);
     }
 
     @Override
     public void measure(Trial trial, Cluster cluster) throws Exception {
-        Scale scale = trial.scale();
-        if (!scale.warmUp().isZero()) {
-            contend(cluster, WARM_UP, "warm-up", contest -> contest.warmUp(scale.warmUp()));
-        }
         for (Workload workload : WORKLOADS) {
             if (trial.wants(workload.name())) {
                 contend(
                         cluster,
                         workload,
                         "lock-" + workload.contenders(),
-                        contest -> trial.report(workload.name(), count(cluster, contest, scale.time())));
+                        contest -> trial.report(workload.name(), count(trial, cluster, contest)));
             }
         }
     }
 
-    private static Figures count(Cluster cluster, Contest contest, Duration time) throws InterruptedException {
-        contest.warmUp(SETTLING);
+    private static Figures count(Trial trial, Cluster cluster, Contest contest) throws InterruptedException {
+        contest.warmUp(QUEUING);
+        WarmUp warmUp = WarmUp.of(trial, cluster);
+        warmUp.settle(contest::warmUp);
         CpuUsage cpu = CpuUsage.start(cluster);
-        Wins wins = contest.measure(time);
-        return wins.handOvers() == 0 ? wins.figures() : cpu.addTo(wins.figures(), wins.handOvers());
+        Wins wins = contest.measure(trial.scale().time());
+        Figures figures = wins.handOvers() == 0 ? wins.figures() : cpu.addTo(wins.figures(), wins.handOvers());
+        return warmUp.addTo(cpu.addCompilersTo(figures));
     }
 
     private static void contend(Cluster cluster, Workload workload, String lock, Observer observer) throws Exception {

@@ -56,7 +56,7 @@ public final class LostHostSuite implements Suite {
         try (Cluster cluster = trial.start()) {
             try (Target target = cluster.connect()) {
                 WARM_UP.fill(target);
-                trial.warmUp(target, WARM_UP);
+                WarmUp.of(trial, cluster).settle(WarmUp.changes(target, WARM_UP));
             }
             List<SteadyWriter> writers = Stream.concat(cluster.usualWriter().stream(), Stream.of(cluster.writer()))
                     .map(SteadyWriter::start)

@@ -40,25 +40,25 @@ final class RateSuite implements ShareableSuite {
 
     @Override
     public Duration length(Scale scale) {
-        return scale.warmUp().multipliedBy(2).plus(scale.time().multipliedBy(2));
+        return scale.warmUp().plus(scale.timeAt(rate));
     }
 
     @Override
     public void measure(Trial trial, Cluster cluster) throws Exception {
         try (Target target = cluster.connect()) {
             CHANGED.fill(target);
-            trial.warmUp(target, CHANGED, rate);
-            Duration time = trial.scale().time().multipliedBy(2);
+            WarmUp warmUp = WarmUp.of(trial, cluster);
+            warmUp.settleAtRate(target, CHANGED, rate);
+            Duration time = trial.scale().timeAt(rate);
             CpuUsage cpu = CpuUsage.start(cluster);
             OpenLoop.Result result = OpenLoop.run(rate, time, number -> CHANGED.update(target, number));
+            Figures figures = Figures.of(Figure.SERVER_CPU_PER_MINUTE, cpu.serversPerMinute())
+                    .and(Figure.P50_MILLIS, result.p50Millis())
+                    .and(Figure.P99_MILLIS, result.p99Millis())
+                    .and(Figure.OPERATIONS_PER_SECOND, result.perSecond());
             trial.report(
                     workloads().get(0),
-                    cpu.profile(
-                            Figures.of(Figure.SERVER_CPU_PER_MINUTE, cpu.serversPerMinute())
-                                    .and(Figure.P50_MILLIS, result.p50Millis())
-                                    .and(Figure.P99_MILLIS, result.p99Millis())
-                                    .and(Figure.OPERATIONS_PER_SECOND, result.perSecond()),
-                            rate * time.toSeconds()));
+                    cpu.profile(warmUp.addTo(cpu.addCompilersTo(figures)), rate * time.toSeconds()));
         }
     }
 }

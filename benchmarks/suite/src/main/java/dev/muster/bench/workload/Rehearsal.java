@@ -24,12 +24,14 @@ public final class Rehearsal {
     private static final Instances CHANGED = Instances.ofOne("rehearsal", 100);
     private static final int IN_FLIGHT = 64;
     private static final int CLIENTS = 500;
+    private static final Duration SHORTEST = Duration.ofSeconds(2);
 
     private Rehearsal() {}
 
-    /** The time of the load. Zero if there is no warm-up. */
+    /** The time of the load. Zero if the warm-up is so short that a cold cluster might complete no operation. */
     public static Duration length(Scale scale) {
-        return scale.warmUp().dividedBy(4);
+        Duration length = scale.warmUp().dividedBy(4);
+        return length.compareTo(SHORTEST) < 0 ? Duration.ZERO : length;
     }
 
     /** Writes and reads for half of the time, and connects new clients for the rest. */

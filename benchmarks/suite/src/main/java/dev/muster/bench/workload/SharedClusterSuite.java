@@ -4,7 +4,6 @@ package dev.muster.bench.workload;
 import dev.muster.bench.etcd.EtcdCluster;
 import dev.muster.bench.muster.MusterCluster;
 import dev.muster.bench.system.Cluster;
-import dev.muster.bench.system.Target;
 import dev.muster.bench.zookeeper.ZooKeeperCluster;
 import java.time.Duration;
 import java.util.List;
@@ -13,15 +12,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Runs the {@link FleetRows} of a system on one cluster, after one warm-up. Systems that are compared in a row have had the same
- * load before it: each runs the rows in the same order, up to the last one that needs it.
+ * Runs the {@link FleetRows} of a system on one cluster. Each system runs the selected rows in the same order, and each row has new
+ * clients and its own {@link WarmUp}.
  */
 final class SharedClusterSuite implements Suite {
-    /** Each workload has this part of the warm-up for itself. */
-    private static final int OWN_WARM_UP = 10;
-
-    private static final Instances WARM_UP = Instances.ofOne("shared", 100);
-
     private static final List<Cluster.Kind> WITH_PEERS =
             List.of(MusterCluster.KIND, EtcdCluster.KIND, ZooKeeperCluster.KIND);
 
@@ -30,54 +24,46 @@ final class SharedClusterSuite implements Suite {
     private static final List<Cluster.Kind> ALL =
             List.of(MusterCluster.KIND, MusterCluster.PREVIOUS, EtcdCluster.KIND, ZooKeeperCluster.KIND);
 
-    private final List<Part> beforeWarmUp;
-    private final List<Part> afterWarmUp;
+    private final List<Part> parts;
 
-    /**
-     * The selected workloads of one suite.
-     *
-     * @param warmUpDivisor by what the time of the warm-up is divided for them
-     */
-    private record Part(ShareableSuite suite, List<String> workloads, List<Cluster.Kind> kinds, int warmUpDivisor) {
+    /** The selected workloads of one suite. */
+    private record Part(ShareableSuite suite, List<String> workloads, List<Cluster.Kind> kinds) {
+        /** The cluster is idle for only half of the warm-up before its CPU time is measured. */
         Scale scale(Scale whole) {
-            return whole.warmUp(whole.warmUp().dividedBy(warmUpDivisor));
+            return suite instanceof IdleSuite ? whole.warmUp(whole.warmUp().dividedBy(2)) : whole;
         }
 
         Duration length(Scale whole) {
-            return suite.length(scale(whole))
-                    .multipliedBy(workloads.size())
-                    .dividedBy(suite.workloads().size());
+            return suite.lengthOf(workloads, scale(whole));
         }
     }
 
     SharedClusterSuite(Scale scale, Predicate<String> wants) {
-        Parts parts = new Parts(Suite.all(scale), wants);
-        beforeWarmUp = Stream.of(
-                        parts.of(List.of(FleetRows.IDLE), WITH_PEERS, 2),
-                        parts.of(List.of(FleetRows.COMMAND), RELEASES_AND_ETCD, OWN_WARM_UP))
-                .flatMap(Optional::stream)
-                .toList();
-        afterWarmUp = Stream.of(
-                        parts.of(List.of(FleetRows.LONE_WRITE), ALL, OWN_WARM_UP),
-                        parts.of(List.of(FleetRows.LONE_LOOKUP), ALL, OWN_WARM_UP),
-                        parts.of(List.of(FleetRows.STEADY), ALL, OWN_WARM_UP),
-                        parts.of(FleetRows.HAND_OVERS, ALL, OWN_WARM_UP),
-                        // Before the registrations, whose instances are removed during the next row.
-                        parts.of(List.of(FleetRows.events(scale)), ALL, OWN_WARM_UP),
-                        parts.of(List.of(FleetRows.MANY_CLIENTS), ALL, OWN_WARM_UP),
-                        parts.of(List.of(FleetRows.MANY_LOOKUPS), ALL, OWN_WARM_UP),
-                        parts.of(List.of(FleetRows.MANY_IN_FLIGHT), ALL, OWN_WARM_UP),
-                        parts.of(FleetRows.DELAYS, ALL, 2 * OWN_WARM_UP),
-
+        Parts suites = new Parts(Suite.all(scale), wants);
+        this.parts = Stream.of(
+                        suites.of(List.of(FleetRows.IDLE), WITH_PEERS),
+                        suites.of(List.of(FleetRows.COMMAND), RELEASES_AND_ETCD),
+                        // The first load, because it needs nodes that are cold and empty.
+                        suites.of(FleetRows.firstMinute(scale).workloads(), ALL),
+                        suites.of(List.of(FleetRows.MANY_CLIENTS), ALL),
+                        suites.of(List.of(FleetRows.LONE_WRITE), ALL),
+                        suites.of(List.of(FleetRows.LONE_LOOKUP), ALL),
+                        suites.of(List.of(FleetRows.STEADY), ALL),
+                        suites.of(FleetRows.HAND_OVERS, ALL),
+                        // Before the rows with many registrations, whose instances are removed during the next row.
+                        suites.of(List.of(FleetRows.events(scale)), ALL),
+                        suites.of(FleetRows.DELAYS, ALL),
+                        suites.of(List.of(FleetRows.MANY_LOOKUPS), ALL),
+                        suites.of(List.of(FleetRows.MANY_IN_FLIGHT), ALL),
                         // The last one, because nodes that have restarted are cold.
-                        parts.of(List.of(FleetRows.FAILOVER), ALL, 2 * OWN_WARM_UP))
+                        suites.of(List.of(FleetRows.FAILOVER), ALL))
                 .flatMap(Optional::stream)
                 .toList();
     }
 
     /** Finds the suites of workloads. */
     private record Parts(List<Suite> all, Predicate<String> wants) {
-        Optional<Part> of(List<String> workloads, List<Cluster.Kind> kinds, int warmUpDivisor) {
+        Optional<Part> of(List<String> workloads, List<Cluster.Kind> kinds) {
             Suite suite = all.stream()
                     .filter(candidate -> candidate.workloads().containsAll(workloads))
                     .findFirst()
@@ -85,28 +71,22 @@ final class SharedClusterSuite implements Suite {
             List<String> wanted = workloads.stream().filter(wants).toList();
             return wanted.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(new Part((ShareableSuite) suite, wanted, kinds, warmUpDivisor));
+                    : Optional.of(new Part((ShareableSuite) suite, wanted, kinds));
         }
     }
 
-    private Stream<Part> parts() {
-        return Stream.concat(beforeWarmUp.stream(), afterWarmUp.stream());
-    }
-
-    private static List<Part> of(Cluster.Kind kind, List<Part> parts) {
+    private List<Part> partsOf(Cluster.Kind kind) {
         return parts.stream().filter(part -> part.kinds().contains(kind)).toList();
     }
 
     @Override
     public List<String> workloads() {
-        return parts().flatMap(part -> part.workloads().stream()).toList();
+        return parts.stream().flatMap(part -> part.workloads().stream()).toList();
     }
 
     @Override
     public List<Cluster.Kind> kinds() {
-        return WITH_PEERS.stream()
-                .filter(kind -> parts().anyMatch(part -> part.kinds().contains(kind)))
-                .toList();
+        return WITH_PEERS.stream().filter(kind -> !partsOf(kind).isEmpty()).toList();
     }
 
     @Override
@@ -116,35 +96,16 @@ final class SharedClusterSuite implements Suite {
 
     @Override
     public Duration length(Scale scale, Cluster.Kind kind) {
-        return of(kind, parts().toList()).stream()
-                .map(part -> part.length(scale))
-                .reduce(sharedWarmUp(scale, kind), Duration::plus);
-    }
-
-    /** Together with those of the first workload, it is the whole warm-up. */
-    private Duration sharedWarmUp(Scale scale, Cluster.Kind kind) {
-        return of(kind, afterWarmUp).isEmpty()
-                ? Duration.ZERO
-                : scale.warmUp().minus(scale.warmUp().dividedBy(OWN_WARM_UP));
+        return partsOf(kind).stream().map(part -> part.length(scale)).reduce(Duration.ZERO, Duration::plus);
     }
 
     @Override
     public void run(Trial trial) throws Exception {
         try (Cluster cluster = trial.start()) {
-            measure(trial, cluster, beforeWarmUp);
-            try (Target target = cluster.connect()) {
-                WARM_UP.fill(target);
-                trial.with(trial.scale().warmUp(sharedWarmUp(trial.scale(), trial.kind())), trial.wants())
-                        .warmUp(target, WARM_UP);
+            for (Part part : partsOf(trial.kind())) {
+                part.suite().measure(trial.with(part.scale(trial.scale()), part.workloads()::contains), cluster);
             }
-            measure(trial, cluster, afterWarmUp);
             cluster.kill();
-        }
-    }
-
-    private static void measure(Trial trial, Cluster cluster, List<Part> parts) throws Exception {
-        for (Part part : of(trial.kind(), parts)) {
-            part.suite().measure(trial.with(part.scale(trial.scale()), part.workloads()::contains), cluster);
         }
     }
 }

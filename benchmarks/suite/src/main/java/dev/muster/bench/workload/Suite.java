@@ -16,6 +16,7 @@ public interface Suite {
     static List<Suite> all(Scale scale) {
         return Stream.<List<Suite>>of(
                         LoadSuite.all(),
+                        List.of(new FirstMinuteSuite(scale.fleetSize())),
                         List.of(
                                 new RestartSuite(),
                                 new CatchUpSuite(10 * scale.services()),
@@ -51,7 +52,7 @@ public interface Suite {
         return null;
     }
 
-    /** Estimates the duration of all workloads for one system in one round, without start and end of the cluster. */
+    /** Estimates the duration of all workloads for one system in one round, with the longest warm-up, without start and end of the cluster. */
     Duration length(Scale scale);
 
     /** Like {@link #length(Scale)}, for suites in which the systems run different workloads. */

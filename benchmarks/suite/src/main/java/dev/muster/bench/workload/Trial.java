@@ -4,14 +4,11 @@ package dev.muster.bench.workload;
 import dev.muster.bench.report.Figures;
 import dev.muster.bench.report.Measurement;
 import dev.muster.bench.system.Cluster;
-import dev.muster.bench.system.Target;
-import dev.muster.cli.load.ClosedLoop;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -36,8 +33,6 @@ public record Trial(
         Path profiles,
         Predicate<String> wants,
         Consumer<Measurement> results) {
-    private static final int WARM_UP_IN_FLIGHT = 64;
-
     /** Starts a new cluster. The previous one must be closed. */
     Cluster start() throws Exception {
         return kind.start(emptyFolder());
@@ -88,25 +83,6 @@ public record Trial(
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-        }
-    }
-
-    /** Changes registered instances for the duration of the warm-up. */
-    void warmUp(Target target, Instances instances) throws InterruptedException {
-        if (!scale.warmUp().isZero()) {
-            var unused = ClosedLoop.run(
-                    WARM_UP_IN_FLIGHT, scale.warmUp(), new AtomicLong(), number -> instances.update(target, number));
-        }
-    }
-
-    /**
-     * Warms up with high load, and then as long with a fixed rate. A low rate alone does not make a JVM compile all hot
-     * methods, and after a large change of the load it compiles methods again.
-     */
-    void warmUp(Target target, Instances instances, int perSecond) throws InterruptedException {
-        warmUp(target, instances);
-        if (!scale.warmUp().isZero()) {
-            var unused = OpenLoop.run(perSecond, scale.warmUp(), number -> instances.update(target, number));
         }
     }
 }

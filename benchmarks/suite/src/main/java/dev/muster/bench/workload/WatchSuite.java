@@ -92,7 +92,7 @@ final class WatchSuite implements ShareableSuite {
     public Duration length(Scale scale) {
         return switch (load) {
             case SATURATED -> scale.warmUp().plus(scale.time());
-            case PACED -> scale.warmUp().plus(scale.time()).multipliedBy(2);
+            case PACED -> scale.warmUp().plus(scale.timeAt(CHANGES_PER_SECOND));
         };
     }
 
@@ -109,17 +109,18 @@ final class WatchSuite implements ShareableSuite {
             List<AutoCloseable> watching = new ArrayList<>();
             try {
                 watch(watches, events, watching);
+                WarmUp warmUp = WarmUp.of(trial, cluster);
                 Figures figures = switch (load) {
                     case SATURATED -> {
-                        trial.warmUp(target, WATCHED);
+                        warmUp.settle(WarmUp.changes(target, WATCHED));
                         yield saturated(scale.time(), cluster, target, events);
                     }
                     case PACED -> {
-                        trial.warmUp(target, WATCHED, CHANGES_PER_SECOND);
-                        yield paced(scale.time().multipliedBy(2), cluster, target, events);
+                        warmUp.settleAtRate(target, WATCHED, CHANGES_PER_SECOND);
+                        yield paced(scale.timeAt(CHANGES_PER_SECOND), cluster, target, events);
                     }
                 };
-                trial.report(workloads().get(0), figures);
+                trial.report(workloads().get(0), warmUp.addTo(figures));
             } finally {
                 for (AutoCloseable watchers : watching) {
                     watchers.close();
@@ -156,7 +157,7 @@ final class WatchSuite implements ShareableSuite {
         Figures figures = Figures.of(Figure.P99_MILLIS, events.delayMillis(99))
                 .and(Figure.P50_MILLIS, events.delayMillis(50))
                 .and(Figure.EVENTS_PER_SECOND, events.perSecond(start));
-        return cpu.addTo(figures, events.count());
+        return cpu.addCompilersTo(cpu.addTo(figures, events.count()));
     }
 
     private static Figures saturated(Duration time, Cluster cluster, Target target, Events events)
@@ -169,6 +170,6 @@ final class WatchSuite implements ShareableSuite {
         events.awaitQuiet(QUIET_TIME);
         Figures figures = Figures.of(Figure.EVENTS_PER_SECOND, events.perSecond(start))
                 .and(Figure.OPERATIONS_PER_SECOND, writes.perSecond());
-        return cpu.addTo(figures, events.count());
+        return cpu.addCompilersTo(cpu.addTo(figures, events.count()));
     }
 }

@@ -6,12 +6,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class ThreadTimesTest {
     @TempDir
     private Path folder;
+
+    @Test
+    void shareOfTheCompilersCountsBothAndIsZeroWithoutCpuTime() {
+        List<ThreadTimes.Usage> threads = List.of(
+                new ThreadTimes.Usage("C1 compiler", 0.5, 1),
+                new ThreadTimes.Usage("C2 compiler", 1.5, 1),
+                new ThreadTimes.Usage("worker-#", 6, 1));
+
+        assertThat(ThreadTimes.compilerPercent(threads)).isEqualTo(25);
+        assertThat(ThreadTimes.compilerPercent(List.of())).isZero();
+    }
 
     @Test
     void sumsByKindAndSubtractsNothingForThreadsThatHaveEnded() throws IOException {
