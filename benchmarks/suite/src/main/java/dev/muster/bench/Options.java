@@ -49,7 +49,9 @@ record Options(
               --works        prints the names of all workloads
               --charts FILE  only draws the charts of this results file again
 
-            The same command continues an interrupted run.
+            The same command continues an interrupted run. Run nothing else meanwhile. benchmarks/target/run gets the
+            results, charts, and profiles by thread. etcd and Consul have to be on the PATH;
+            PATH=$(benchmarks/newest-etcd.sh):$PATH adds etcd of Debian unstable.
             """;
 
     private static final List<String> QUICK_WORKLOADS =

@@ -43,11 +43,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A cluster of Muster nodes, started by the launcher with its default timeouts. */
+/** A cluster of Muster nodes, started by the launcher with its AOT cache and its default timeouts. */
 public final class MusterCluster implements Cluster {
     private static final int MAX_NODES = 5;
 
-    /** Three nodes. */
+    /** Three nodes, with the bridges for Eureka and xDS. */
     public static final Kind KIND =
             new MusterKind("Muster", "muster.launcher", Ports.NODES, List.of("--eureka=on", "--xds=on"));
 

@@ -14,7 +14,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** Measures how long the command line takes to print a small service, from the start of its process to its end. */
+/**
+ * Measures how long the command line takes to print a small service, from the start of its process to its end. The command is
+ * {@code muster services get} or {@code etcdctl get}.
+ */
 final class CommandSuite implements ShareableSuite {
     private static final Instances LISTED = Instances.ofOne("listed", 3);
 

@@ -18,7 +18,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Measures what many connected clients cost a node, each with a lease and a watch, and how long they need to return after a restart
- * of all nodes. The clients run in several processes.
+ * of all nodes. The clients run in several processes, and are spread over the nodes. Each renews its lease every 30 s, and watches its
+ * service of 10 instances. Connecting saturates two CPUs.
  */
 final class ConnectedSuite implements Suite {
     private final int count;

@@ -21,7 +21,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Measures the time from {@code kill -9} of a registered process until the last of many watchers knows. The process has the usual Java client
- * of its system, and the same ttl in all systems. A second process of the service stays.
+ * of its system, and the same ttl in all systems. A second process of the service stays. The kill comes at a random time
+ * between two renewals.
  */
 final class CrashSuite implements Suite {
     private static final int WATCHERS = 100;

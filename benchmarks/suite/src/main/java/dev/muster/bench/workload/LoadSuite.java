@@ -23,6 +23,11 @@ import java.util.stream.Stream;
  * Measures throughput and latency of registrations and consistent lookups with a fixed number of requests in flight. Each of 64
  * clients has one registration in flight. The resident memory depends on the throughput, so systems are compared by that of
  * {@link FirstMinuteSuite}.
+ *
+ * <p>The load generator is a closed loop, and each instance has a lease or session. Muster has its Java client; the previous release has
+ * the current one. etcd has four connections to the leader, and its keys are spread over 5,000 leases, because it visits all keys of a
+ * lease at each write. ZooKeeper has asynchronous calls to the leader. Its lookup is {@code sync} and a read, which is not linearizable:
+ * a leader that was replaced without noticing it returns old data.
  */
 final class LoadSuite implements ShareableSuite {
     /** Bounded, because all instances must fit into a registry with the default limits. */

@@ -14,7 +14,8 @@ import java.util.stream.IntStream;
 
 /**
  * Measures how often a lock changes hands, how evenly its contenders win, and what a hand-over costs the servers. Each workload has
- * new clients and a new lock.
+ * new clients and a new lock. A contender releases the lock at once. The run fails if two contenders hold it, or if a token does not rise.
+ * etcd has its lock service, and ZooKeeper has Curator's {@code InterProcessMutex}.
  */
 final class LockSuite implements ShareableSuite {
     /** The workloads with waiters have the same clients, so that only the length of the queue differs. */

@@ -17,7 +17,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Measures the longest time between two acknowledged writes when the host of the leader vanishes. Each cluster loses
- * one host, because Muster allows its quick election only once a minute.
+ * one host, because Muster allows its quick election only once a minute. All packets of the leader's ports and connections are
+ * dropped, also handshakes, and its process is stopped.
+ *
+ * <p>The gap is that of the system's Java client with one write in flight and default timeouts. Where a client has no default, it gets
+ * that of the system's command line: 5 s for a call of jetcd, and 30 s for a session of ZooKeeper. The best gap also counts a second writer
+ * for etcd, which tries the next node every 50 ms, as in {@link FailoverSuite}.
  */
 public final class LostHostSuite implements Suite {
     public static final String WORKLOAD = "gap at the loss of the leader's host";

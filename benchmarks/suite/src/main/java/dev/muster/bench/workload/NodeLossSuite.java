@@ -16,7 +16,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Measures what the loss of one node costs a fleet of Java clients that have a registration and a view each. A time ends when each client
- * has a new acknowledged renewal and a current view. An undisturbed client needs up to a third of its ttl for that.
+ * has a new acknowledged renewal and a current view. An undisturbed client needs up to a third of its ttl for that. For ZooKeeper a
+ * read counts as a renewal. The clients saturate two CPUs.
  */
 final class NodeLossSuite implements Suite {
     /** By then, a lease without renewals has ended. */

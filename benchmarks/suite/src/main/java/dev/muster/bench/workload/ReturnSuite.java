@@ -16,7 +16,8 @@ import java.util.function.Supplier;
 
 /**
  * Measures how long many clients need to return after all nodes were killed, from the start of the nodes. When these serve, the
- * clients connect at the same moment, continue their sessions, and write until each has an acknowledged write.
+ * clients connect at the same moment, continue their sessions, and write until each has an acknowledged write. They use the
+ * protocol directly. For ZooKeeper they are plain sockets, which cost less than gRPC channels.
  */
 final class ReturnSuite implements Suite {
     private final int count;

@@ -18,6 +18,9 @@ import java.util.stream.IntStream;
 /**
  * Checks that Java clients with the default ttl survive a restart of all nodes: no lease ends, and the first
  * leader stays. Measures the time from the start of the nodes until each client has an acknowledged write.
+ *
+ * <p>The clients share two threads, and are frozen until the nodes listen. Clients with CPUs of their own would try more often. With TLS,
+ * they share one certificate and use native TLS, because with the JDK's TLS their threads miss the nodes' limit of 10 s for a handshake.
  */
 final class StormSuite implements Suite {
     /** A lease that was last renewed during the storm has ended by then. */

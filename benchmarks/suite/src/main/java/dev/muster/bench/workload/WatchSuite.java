@@ -20,6 +20,9 @@ import java.util.stream.Stream;
  * Measures how changes of one service reach its watchers. Under saturation, the result is the rate of events that reach
  * a watcher with their own revision; merged events count once. At a fixed rate, the result is the delay from the start
  * of a write to its event.
+ *
+ * <p>For saturation, 16 writes in flight change 500 instances, and the rate is the sum over all watchers. Muster merges changes under
+ * this load, so it takes many more writes than it sends events to one watcher. Watchers use the protocol directly.
  */
 final class WatchSuite implements ShareableSuite {
     private static final int WRITES_IN_FLIGHT = 16;
