@@ -32,6 +32,8 @@ final class FirstMinuteSuite implements ShareableSuite {
 
     private static final Duration FILL_TIMEOUT = Duration.ofMinutes(10);
     private static final Instances REGISTERED = new Instances("first", 200, MAX_INSTANCES);
+    /** These are registered before the minute begins, because some clients connect only for their first request. */
+    private static final Instances FIRST_OF_EACH = new Instances(REGISTERED.service(), REGISTERED.services(), CLIENTS);
 
     private final int instances;
 
@@ -67,6 +69,7 @@ final class FirstMinuteSuite implements ShareableSuite {
     @Override
     public void measure(Trial trial, Cluster cluster) throws Exception {
         try (Target target = ManyTargets.connect(cluster, CLIENTS)) {
+            FIRST_OF_EACH.fill(target, CLIENTS);
             Load load = new Load(target);
             Duration minute = trial.scale().firstMinute();
             CpuUsage cpu = CpuUsage.start(cluster);
@@ -106,7 +109,7 @@ final class FirstMinuteSuite implements ShareableSuite {
     /** Registers instances in several runs, and adds up the results. */
     private static final class Load {
         private final Target target;
-        private final AtomicLong numbers = new AtomicLong();
+        private final AtomicLong numbers = new AtomicLong(FIRST_OF_EACH.count());
         private Duration time = Duration.ZERO;
         private long acknowledged;
         private int failures;
@@ -115,7 +118,7 @@ final class FirstMinuteSuite implements ShareableSuite {
             this.target = target;
         }
 
-        /** Registers until the time is over, or until all runs together have sent this number of registrations. */
+        /** Registers until the time is over, or until this number of registrations has been sent in all. */
         void register(Duration longest, int total) throws InterruptedException {
             ClosedLoop.Result result = ClosedLoop.run(
                     CLIENTS, longest, total - count(), numbers, number -> REGISTERED.register(target, number));
