@@ -20,6 +20,9 @@ import java.util.stream.Stream;
  * Measures how changes of one service reach its watchers. Under saturation, the result is the rate of events that reach
  * a watcher with their own revision; merged events count once. At a fixed rate, the result is the delay from the start
  * of a write to its event.
+ *
+ * <p>For saturation, 16 writes in flight change 500 instances, and the rate is the sum over all watchers. Muster merges changes under
+ * this load, so it takes many more writes than it sends events to one watcher. Watchers use the protocol directly.
  */
 final class WatchSuite implements ShareableSuite {
     private static final int WRITES_IN_FLIGHT = 16;
@@ -92,7 +95,7 @@ final class WatchSuite implements ShareableSuite {
     public Duration length(Scale scale) {
         return switch (load) {
             case SATURATED -> scale.warmUp().plus(scale.time());
-            case PACED -> scale.warmUp().plus(scale.time()).multipliedBy(2);
+            case PACED -> scale.warmUp().plus(scale.timeAt(CHANGES_PER_SECOND));
         };
     }
 
@@ -109,17 +112,18 @@ final class WatchSuite implements ShareableSuite {
             List<AutoCloseable> watching = new ArrayList<>();
             try {
                 watch(watches, events, watching);
+                WarmUp warmUp = WarmUp.of(trial, cluster);
                 Figures figures = switch (load) {
                     case SATURATED -> {
-                        trial.warmUp(target, WATCHED);
+                        warmUp.settle(WarmUp.changes(target, WATCHED));
                         yield saturated(scale.time(), cluster, target, events);
                     }
                     case PACED -> {
-                        trial.warmUp(target, WATCHED, CHANGES_PER_SECOND);
-                        yield paced(scale.time().multipliedBy(2), cluster, target, events);
+                        warmUp.settleAtRate(target, WATCHED, CHANGES_PER_SECOND);
+                        yield paced(scale.timeAt(CHANGES_PER_SECOND), cluster, target, events);
                     }
                 };
-                trial.report(workloads().get(0), figures);
+                trial.report(workloads().get(0), warmUp.addTo(figures));
             } finally {
                 for (AutoCloseable watchers : watching) {
                     watchers.close();
@@ -156,7 +160,7 @@ final class WatchSuite implements ShareableSuite {
         Figures figures = Figures.of(Figure.P99_MILLIS, events.delayMillis(99))
                 .and(Figure.P50_MILLIS, events.delayMillis(50))
                 .and(Figure.EVENTS_PER_SECOND, events.perSecond(start));
-        return cpu.addTo(figures, events.count());
+        return cpu.addCompilersTo(cpu.addTo(figures, events.count()));
     }
 
     private static Figures saturated(Duration time, Cluster cluster, Target target, Events events)
@@ -169,6 +173,6 @@ final class WatchSuite implements ShareableSuite {
         events.awaitQuiet(QUIET_TIME);
         Figures figures = Figures.of(Figure.EVENTS_PER_SECOND, events.perSecond(start))
                 .and(Figure.OPERATIONS_PER_SECOND, writes.perSecond());
-        return cpu.addTo(figures, events.count());
+        return cpu.addCompilersTo(cpu.addTo(figures, events.count()));
     }
 }
