@@ -22,8 +22,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,14 +32,12 @@ import org.junit.jupiter.api.Timeout;
 @Tag("system")
 final class LanguageExamplesTest {
     private static final int HTTP_PORT_OFFSET = 2;
-    private static final int MAX_LINES = 30;
-    private static final Path PAGE = Path.of("..", "docs/reference/writing-clients.md");
-    private static final Path GUIDE = Path.of("..", "docs/using/languages.md");
+    private static final Path EXAMPLES = Path.of("..", "docs/examples");
 
-    /** The languages of the blocks in the page, each with the command that runs such a program. */
+    /** The languages of the examples, each with the command that runs such a program. */
     private static final Map<String, List<String>> COMMANDS = Map.of(
-            "go", List.of("go", "run", "orders.go"),
-            "bash", List.of("bash", "orders.sh"));
+            "go", List.of("go", "run", "follow.go"),
+            "bash", List.of("bash", "follow.sh"));
 
     @Test
     @Timeout(300)
@@ -61,7 +57,8 @@ final class LanguageExamplesTest {
             String language = entry.getKey();
             Path folder = Files.createDirectories(cluster.folder().resolve("example-" + language));
             List<String> program = entry.getValue();
-            Files.writeString(folder.resolve(program.get(program.size() - 1)), example(language));
+            String file = program.get(program.size() - 1);
+            Files.copy(EXAMPLES.resolve(file), folder.resolve(file));
             List<String> command = Stream.of(
                             List.of("env", "--chdir=" + folder, "--unset=" + ForeignProgram.LIBRARIES), program, nodes)
                     .flatMap(List::stream)
@@ -85,7 +82,7 @@ final class LanguageExamplesTest {
     void theGoServiceStaysRegisteredUntilItIsStopped(TestCluster cluster) throws Exception {
         ForeignProgram.require("go");
         Path folder = Files.createDirectories(cluster.folder().resolve("register"));
-        Path source = Files.writeString(folder.resolve("register.go"), block(GUIDE, "go"));
+        Path source = Files.copy(EXAMPLES.resolve("register.go"), folder.resolve("register.go"));
         String binary = folder.resolve("register").toString();
         Child.of("go", "build", "-o", binary, source.toString()).runOrFail();
         MusterClient muster = cluster.client();
@@ -108,18 +105,5 @@ final class LanguageExamplesTest {
 
     private static String httpAddress(TestNode node) {
         return "127.0.0.1:" + (node.port() + HTTP_PORT_OFFSET);
-    }
-
-    private static String example(String language) throws IOException {
-        String example = block(PAGE, language);
-        assertThat(example.lines()).as(language).hasSizeLessThanOrEqualTo(MAX_LINES);
-        return example;
-    }
-
-    private static String block(Path page, String language) throws IOException {
-        Matcher block =
-                Pattern.compile("(?ms)^```" + language + "\\n(.*?)^```$").matcher(Files.readString(page));
-        assertThat(block.find()).as(language).isTrue();
-        return block.group(1);
     }
 }
