@@ -1,4 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
+"""Ties a registration to a server.
+
+Neither gunicorn nor an ASGI server has a hook that runs before its port closes. So the client handles SIGTERM first,
+drains, and then passes the signal on. Rejected: replacing methods of the server (they change between versions); one id
+for all workers (they fence each other).
+"""
+
 from __future__ import annotations
 
 import inspect

@@ -16,6 +16,9 @@ import java.util.regex.Pattern;
 /**
  * Reads the details of events and errors that programs decide by. Each has a field from feature level 5 on. Older nodes and events
  * have it only in their text, which no longer changes. No other class takes a decision from a text of a node. Stateless.
+ *
+ * <p>The clients for Python and Node.js have one function for the same purpose. The cause of {@code RESTORED} keeps its
+ * wording at each level, because clients up to 0.4.0 read it.
  */
 public final class Details {
     private static final Pattern RESTORE = Pattern.compile(

@@ -40,6 +40,37 @@
  * asks, waits or refuses, and crash detection leaves the instance to its lease. A deployment, which counts the units of
  * one keeper with their shared lease, does not stop the unit. {@code muster apply --prune} warns, and
  * {@code --keep-services} refuses only if no other instance is {@code up}.
+ *
+ * <h2>A restore takes its position from the clock</h2>
+ *
+ * <p>A fencing token is the ordinal of the epoch times 2^48 plus a revision, and has to rise across all restores. Only
+ * the clock is known to all of them ({@code EpochPosition}). Revisit before 2049, or when a restored cluster approaches
+ * 9 × 10^11 changes.
+ *
+ * <p>Rejected: an option (nobody knows the highest ordinal after a disaster); refusing a wrong clock (the registry
+ * would stay down).
+ *
+ * <h2>What the feature levels add to the formats</h2>
+ *
+ * <ul>
+ *   <li>Level 2: to commands, {@code SweepLeases}, changes of access. To the snapshot, ended leases, owners, roles and
+ *       principals.
+ *   <li>Level 3: to commands, a condition of the registration.
+ *   <li>Level 4: to commands, locks, {@code MarkDown}, the acknowledgement of losses; the pause for locks in the first
+ *       command of a restored cluster. To the snapshot, holds and budget of locks; that pause, as a lease.
+ *   <li>Level 5: to commands, {@code SetQuota}, and the quota in the first command; the start and end of maintenance,
+ *       {@code AdvanceMaintenance}. To the snapshot, the quota, maintenance.
+ *   <li>Level 6: to commands, suspicions, {@code ChangeKeyspace}, quotas of namespaces. To the snapshot, results of
+ *       automatic keys, ceilings of keyspaces, quotas and baselines of namespaces, dead services.
+ * </ul>
+ *
+ * <h2>Who is refused at a full quota</h2>
+ *
+ * <p>When the use passes 15/16 of the quota, the cluster notes the size of each namespace as its <b>baseline</b>. Above
+ * the quota, a namespace that is no larger than its baseline, as when pods are replaced, may use half of the quota
+ * reserve. One that has grown by at most 1/64 of the quota may use a quarter, and one that has grown more is refused.
+ *
+ * <p>Leases, sessions and locks belong to a principal. One that leaks them can use only an eighth of the reserve.
  */
 @NullMarked
 package dev.muster.core;

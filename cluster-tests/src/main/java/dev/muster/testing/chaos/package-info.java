@@ -36,6 +36,16 @@
  *   <li><b>Disks:</b> empty a disk, tear the last log entry, flip a bit, empty the vote file, remove the log; lose
  *       power, fail or delay fsync, fill the disk.
  * </ul>
+ *
+ * <h2>Seeds and disk faults</h2>
+ *
+ * <p>The seed decides faults, targets, durations, calls and whether the cluster uses TLS, but not how calls interleave,
+ * so a failed run may have to be repeated several times. Seeds of failed runs are in
+ * {@code cluster-tests/src/test/resources/chaos-seeds.txt}.
+ *
+ * <p>Disk faults use {@code faultfs.c}, a FUSE file system that forgets everything that was not fsynced when power is
+ * lost. They need root, {@code /dev/fuse}, a C compiler and {@code libfuse3-dev}, and are left out with a message
+ * otherwise.
  */
 @NullMarked
 package dev.muster.testing.chaos;

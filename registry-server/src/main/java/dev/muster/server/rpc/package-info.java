@@ -21,6 +21,12 @@
  *
  * <p>A session stream passes steps 1 to 3 once. Then each of its requests passes the other steps in {@link
  * dev.muster.server.rpc.session.SessionHandler}, which also limits the rate of writes.
+ *
+ * <h2>No second protocol for forwarded sessions</h2>
+ *
+ * <p>One multiplexed stream between nodes could replace the stream of each forwarded session. But when clients return,
+ * most of the work of the I/O threads is that of any gRPC server with so many connections. A second protocol would save
+ * little.
  */
 @NullMarked
 package dev.muster.server.rpc;

@@ -11,6 +11,14 @@
  * the timeouts. After each probe {@code CheckEvaluation#decide}, a pure function, says what to write. A waiting time
  * ends with another probe, never with a write. All of it runs on one thread, with a tick of 100 ms.
  * {@code ResultWriter} names the expected revision, so a delayed result cannot end a drain.
+ *
+ * <h2>Why results wait</h2>
+ *
+ * <p>Both checkers can share a fault of the network, so {@code SilenceGuard} delays the status when most hosts fall
+ * silent.
+ *
+ * <p>A refusal comes from a host that is reachable, and is never delayed. A delayed result is written all the same,
+ * because only the registry can show it to the second checker, to mirrors and to operators.
  */
 @NullMarked
 package dev.muster.sync.checker;
