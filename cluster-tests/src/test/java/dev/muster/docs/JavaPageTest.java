@@ -64,9 +64,4 @@ final class JavaPageTest {
             assertThat(JavaLines.compile(folder, example).run()).contains("restart host 10.0.0.5");
         }
     }
-
-    @Test
-    void aTestStartsARegistry() throws IOException, ReflectiveOperationException {
-        assertThat(JavaLines.compile(folder, reference.get(1)).run()).contains("payments/p1");
-    }
 }

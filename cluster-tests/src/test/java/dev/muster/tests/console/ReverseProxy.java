@@ -13,12 +13,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** A process of nginx, HAProxy or Caddy in front of the first node of a cluster. */
 final class ReverseProxy implements AutoCloseable {
-    private static final Path MANUAL = Path.of("..", "docs/reference/http.md");
+    private static final Path EXAMPLES = Path.of("..", "docs/examples");
     private static final Duration LIFETIME = Duration.ofMinutes(3);
 
     private final Child process;
@@ -36,11 +34,7 @@ final class ReverseProxy implements AutoCloseable {
 
     /** Returns the configuration for this program in the manual. */
     static String documented(String program) throws IOException {
-        Matcher block = Pattern.compile("(?ms)^```" + program + "\n(.*?)^```$").matcher(Files.readString(MANUAL));
-        if (!block.find()) {
-            throw new IllegalStateException(MANUAL + " has no configuration for " + program);
-        }
-        return block.group(1);
+        return Files.readString(EXAMPLES.resolve(program + ".conf"));
     }
 
     /**
