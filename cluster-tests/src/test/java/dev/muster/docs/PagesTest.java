@@ -4,6 +4,7 @@ package dev.muster.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -19,11 +20,21 @@ final class PagesTest {
     private static final int MAX_USING_WORDS = 9_000;
     private static final int MAX_WHOLE_GUIDE_WORDS = 30_000;
     private static final int MAX_INTERNALS_WORDS = 11_000;
+    private static final int MAX_HANDWRITTEN_WORDS = 82_500;
     private static final Pattern HISTORY =
             Pattern.compile("(?i)\\blevel\\s+\\d|\\[feature\\s+level|(?<![\\d.])0\\.\\d+\\.0\\b(?!\\.\\d)");
 
     /** The directories of the guide. Each of their pages has one task. */
     private static final List<String> GUIDE = List.of("docs/using", "docs/operating");
+
+    private static final List<String> GENERATED_PAGES =
+            List.of("docs/reference/alerts.md", "docs/reference/cli.md", "docs/reference/spring-properties.md");
+
+    /** The sections whose first table is generated, by page. The text around these tables is handwritten. */
+    private static final Map<String, List<String>> GENERATED_TABLES = Map.of(
+            "docs/reference/metrics.md", List.of("The node and its totals", "Each service and host"),
+            "docs/reference/roles.md", List.of("Built-in roles", "The permission of each call"),
+            "docs/reference/settings.md", List.of("All settings", "Presets"));
 
     private final List<Document> pages = Repository.files(".md").stream()
             .filter(file -> file.startsWith(Repository.path("docs")))
@@ -75,6 +86,16 @@ final class PagesTest {
     }
 
     @Test
+    void theHandwrittenPagesKeepTheirBudget() {
+        int all = Stream.concat(pages.stream(), Stream.of(Document.of("README.md")))
+                .filter(page -> !GENERATED_PAGES.contains(page.toString()))
+                .mapToInt(PagesTest::handwrittenWords)
+                .sum();
+
+        assertThat(all).isLessThanOrEqualTo(MAX_HANDWRITTEN_WORDS);
+    }
+
+    @Test
     void tablesOfTheGuideHaveShortCells() {
         assertThat(guide().stream()
                         .flatMap(page -> page.prose().lines())
@@ -115,6 +136,17 @@ final class PagesTest {
 
     private int wordsBelow(String path) {
         return below(path).mapToInt(page -> words(page.text())).sum();
+    }
+
+    private static int handwrittenWords(Document page) {
+        int count = words(page.text());
+        for (String heading : GENERATED_TABLES.getOrDefault(page.toString(), List.of())) {
+            List<String> rows = page.table(heading);
+            assertThat(rows).as("%s: %s", page, heading).isNotEmpty();
+            // The rows lack the delimiter row, which is one word.
+            count -= words(String.join(" ", rows)) + 1;
+        }
+        return count;
     }
 
     /** Counts like {@code wc -w}. */
