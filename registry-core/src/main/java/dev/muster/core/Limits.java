@@ -101,12 +101,6 @@ public final class Limits {
     public static final int MAX_REMOVALS_PER_COMMAND = 1_000;
 
     /**
-     * The same for the commands that remove the remaining instances, from feature level 7 on. They follow each other without a pause,
-     * so each write of a caller waits for one of them.
-     */
-    public static final int MAX_REMOVALS_PER_SWEEP = 200;
-
-    /**
      * Maximum number of tombstones that one command forgets for lack of memory. This is more than a command adds, and limits the command
      * after a lower quota was set.
      */

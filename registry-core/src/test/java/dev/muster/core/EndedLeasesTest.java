@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.core.apply.Outcome;
@@ -37,10 +35,8 @@ final class EndedLeasesTest {
     private final List<Event> events = new ArrayList<>();
     private RegistryState state = Commands.cluster(Limits.defaultSettings());
 
-    @ParameterizedTest
-    @CsvSource({"6, 1000", "7, 200"})
-    void sessionWithManyInstancesEndsInSteps(int level, int perSweep) {
-        state = state.toBuilder().featureLevel(level).build();
+    @Test
+    void sessionWithManyInstancesEndsInSteps() {
         long session = open();
         register(session, MANY);
 
@@ -52,14 +48,14 @@ final class EndedLeasesTest {
         assertThat(events.get(0).getType()).isEqualTo(EventType.EVENT_TYPE_SESSION_CLOSED);
         int steps = 1;
         for (int left = MANY; state.leases().hasEndedLeases(); steps++) {
-            int limit = steps == 1 ? Limits.MAX_REMOVALS_PER_COMMAND : perSweep;
-            assertThat(left - state.catalog().instanceCount()).isBetween(limit, limit + NEIGHBOURS);
+            assertThat(left - state.catalog().instanceCount())
+                    .isBetween(Limits.MAX_REMOVALS_PER_COMMAND, Limits.MAX_REMOVALS_PER_COMMAND + NEIGHBOURS);
             left = state.catalog().instanceCount();
             RegistryInvariants.check(state);
             sweep();
         }
 
-        assertThat(steps).isGreaterThanOrEqualTo(3);
+        assertThat(steps).isEqualTo(3);
         assertThat(state.catalog().instanceCount()).isZero();
         assertThat(events.subList(1, events.size()))
                 .hasSize(MANY)
@@ -85,9 +81,7 @@ final class EndedLeasesTest {
 
         assertThat(state.sessions().size()).isZero();
         assertThat(state.leases().ended()).extracting(EndedLease::id).containsExactly(sessions.get(2), sessions.get(3));
-        for (int left = 600; left > 0; left -= Limits.MAX_REMOVALS_PER_SWEEP) {
-            sweep();
-        }
+        sweep();
         assertThat(state.leases().hasEndedLeases()).isFalse();
         assertThat(state.catalog().instanceCount()).isZero();
         assertThat(events)

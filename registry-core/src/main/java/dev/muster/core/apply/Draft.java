@@ -307,8 +307,7 @@ final class Draft {
 
     /** How many more instances this command may remove together with their leases. */
     int removalsLeft() {
-        int max = command().hasSweepLeases() ? rules.maxSweptRemovals() : rules.maxRemovals();
-        return Math.max(0, max - removals);
+        return Math.max(0, rules.maxRemovals() - removals);
     }
 
     /** Adds to the number of instances that were removed together with their leases. */

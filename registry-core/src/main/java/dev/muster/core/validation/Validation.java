@@ -389,11 +389,6 @@ public final class Validation {
         return level == 1 ? Integer.MAX_VALUE : Limits.MAX_REMOVALS_PER_COMMAND;
     }
 
-    /** Like {@link #maxRemovals}, for a command that removes the remaining instances of ended leases. */
-    public int maxSweptRemovals() {
-        return level >= 7 ? Limits.MAX_REMOVALS_PER_SWEEP : maxRemovals();
-    }
-
     /** Checks the number of leases in a command. */
     public static void leaseCount(int count) {
         if (count > Limits.MAX_LEASES_PER_COMMAND) {

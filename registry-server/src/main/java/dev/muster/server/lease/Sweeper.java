@@ -20,11 +20,17 @@ import org.jspecify.annotations.Nullable;
  * Completes on the leader what one command could not: it removes the remaining instances of ended leases, and carries the start or end of
  * maintenance to the remaining instances. It also ends maintenance whose time is over.
  *
- * <p>Each command changes a limited number of instances. The next command follows after the last one was applied, so that other writes
- * are not delayed for long. The commands contain no instance ids and can be repeated safely. All work is confined to the event loop.
+ * <p>Each command changes a limited number of instances, and is followed by a short pause. In that pause the writes that have waited
+ * get a log entry of their own; in one entry with the next command they would wait for that, too. The pause is only a part of the time
+ * of the command, because dead instances get calls until they are removed.
+ *
+ * <p>The commands contain no instance ids and can be repeated safely. All work is confined to the event loop.
  */
 public final class Sweeper implements ReplicaListener {
     private static final Duration INTERVAL = Duration.ofMillis(500);
+
+    /** The time of a command divided by this number is the pause after it. */
+    private static final int COMMAND_TO_PAUSE = 4;
 
     private final Replica replica;
     private final EventLoop loop;
@@ -80,15 +86,22 @@ public final class Sweeper implements ReplicaListener {
                 .setTerm(leadership.term())
                 .setNode(replica.node())
                 .setPrincipal(replica.node());
+        long start = loop.nanos();
         var unused = replica.submit(command.setStamp(stamp).build())
                 .whenComplete((result, failure) -> loop.execute(() -> {
-                    sweeping = false;
                     if (failure == null && !result.hasError()) {
-                        sweep();
+                        long pause = Math.min((loop.nanos() - start) / COMMAND_TO_PAUSE, INTERVAL.toNanos());
+                        loop.schedule(Duration.ofNanos(pause), this::resume);
                     } else {
+                        sweeping = false;
                         loop.schedule(INTERVAL, this::sweep);
                     }
                 }));
+    }
+
+    private void resume() {
+        sweeping = false;
+        sweep();
     }
 
     /** Dead instances come first, because they get calls until they are removed. */

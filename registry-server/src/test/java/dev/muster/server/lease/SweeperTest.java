@@ -12,6 +12,7 @@ import dev.muster.server.replica.SingleReplica;
 import dev.muster.server.task.FakeEventLoop;
 import dev.muster.v1.MaintenanceScope;
 import dev.muster.v1.Reason;
+import dev.muster.v1.Result;
 import dev.muster.v1.RevokeLeaseRequest;
 import dev.muster.v1.StartMaintenanceRequest;
 import java.time.Duration;
@@ -29,13 +30,30 @@ final class SweeperTest {
     @Test
     void whatOneCommandLeavesIsRemovedByTheNextOnes() {
         Sweeper.start(replica, loop, () -> 0);
-        endLeaseWith(Limits.MAX_REMOVALS_PER_COMMAND + 2 * Limits.MAX_REMOVALS_PER_SWEEP);
+        endLeaseWith(3 * Limits.MAX_REMOVALS_PER_COMMAND);
         assertThat(real.state().catalog().instanceCount()).isPositive();
 
         loop.run();
 
         assertThat(real.state().catalog().instanceCount()).isZero();
         assertThat(replica.submitted()).filteredOn(Command::hasSweepLeases).hasSize(2);
+    }
+
+    @Test
+    void otherWritesGetAPauseBetweenTwoCommands() {
+        Sweeper.start(replica, loop, () -> 0);
+        endLeaseWith(3 * Limits.MAX_REMOVALS_PER_COMMAND);
+        CompletableFuture<Result> first = new CompletableFuture<>();
+        replica.answerNextSubmit(first);
+        loop.advance(Duration.ofMillis(40));
+
+        first.complete(Result.getDefaultInstance());
+        Replicas.granted(replica, TTL);
+        loop.advance(Duration.ofMillis(9));
+        assertThat(replica.submitted()).filteredOn(Command::hasSweepLeases).hasSize(1);
+
+        loop.advance(Duration.ofMillis(1));
+        assertThat(real.state().catalog().instanceCount()).isZero();
     }
 
     @Test
