@@ -8,7 +8,8 @@
  * without a call or stream, and has one connection again within about a minute and a half. After a change of the
  * leader, it tries the former leader last for 5 s. It returns to its first preferred node at a random time. A session
  * with 20 writes or lookups within 2 s moves to the leader, until a minute after the last such burst; the views stay at
- * the preferred node.
+ * the preferred node. Meanwhile the client also keeps a connection to a follower, through which that session goes on for
+ * the first seconds after a change of the leader.
  *
  * <p>A call for which the preferred node has no memory goes on at the other nodes, and asks each full node once a
  * second until its timeout; the preferred node stays the same. Behind a load balancer, such a call stays at its node.

@@ -405,7 +405,14 @@ public final class Router {
         boolean atFormerLeader = traffic.route != null && nodes.wasJustDeposed(traffic.route.address());
         Duration allowed =
                 traffic == session && !atFormerLeader && storm.expectsSlowAnswers(now) ? Times.STORM_PATIENCE : usual;
-        return Math.max(traffic.urgentNanos - now, traffic.sinceNanos + allowed.toNanos() - now);
+        long remaining = Math.max(traffic.urgentNanos - now, traffic.sinceNanos + allowed.toNanos() - now);
+        // A node that has just named the new leader is busy with the return of all clients. Their searches would
+        // prolong that.
+        boolean knowsNewLeader = traffic.route != null
+                && !atFormerLeader
+                && !nodes.leader.isEmpty()
+                && traffic.route.leader.equals(nodes.leader);
+        return knowsNewLeader ? Math.max(remaining, newTermUntilNanos - now) : remaining;
     }
 
     private Duration step() {

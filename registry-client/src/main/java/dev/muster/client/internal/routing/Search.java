@@ -74,7 +74,7 @@ final class Search {
         if (eager || isSilent(now) || now - subject.sinceNanos >= patienceNanos() / (early ? 2 : 1)) {
             if (now - nextWitnessNanos >= holdBackNanos()
                     && openedWitnesses < MAX_WITNESSES
-                    && witnesses.stream().noneMatch(this::isUseful)) {
+                    && witnesses.stream().noneMatch(witness -> isUseful(witness) || isElecting(witness, now))) {
                 nextWitness(now).ifPresent(route -> {
                     witnesses.add(new Probe(route));
                     openedWitnesses++;
@@ -135,6 +135,11 @@ final class Search {
         Report report = witness.report;
         boolean isSuspect = report.node().equals(suspect.report.node()) && !isSilent(witness.askedNanos);
         return report.state() == State.LEADS || (!isSuspect && (report.serves() || report.state() == State.DEGRADED));
+    }
+
+    /** A node enters a later term only with a majority, so it will soon know the new leader as well as any other node. */
+    private boolean isElecting(Probe witness, long now) {
+        return witness.report.term() > nodes.term && now - startNanos < Times.ELECTION.toNanos();
     }
 
     /**

@@ -22,7 +22,7 @@ public final class Times {
 
     /** How long a former leader, or a node that was not reached, is tried last. */
     public static final Duration AVOID = Duration.ofSeconds(5);
-    /** After a change of the leader, healthy nodes may refuse requests for this time. */
+    /** After a change of the leader, healthy nodes may refuse requests or answer slowly for this time. */
     public static final Duration NEW_TERM = Duration.ofSeconds(1);
     /** How long a session returns to a home without a leader; the shorter time if it is urgent and cannot search. */
     public static final Duration ELECTION_WAIT = Duration.ofSeconds(4);

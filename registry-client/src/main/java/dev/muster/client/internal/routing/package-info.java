@@ -26,6 +26,10 @@
  * reports, unless these name a leader that was just replaced. A new leader restarts all traffic that waits for the
  * former one.
  *
+ * <p>When a leader is lost, the TLS handshakes of its clients would take longer than the election. So a busy session keeps
+ * a connection to a follower. After a change of the leader it resumes there, and moves to the successor after a random
+ * time of 1.5 to 15 s. For 1 s, no search begins at a node that has named the new leader.
+ *
  * <p>{@code Forwarder} ends forwarded streams as soon as it knows the successor, and the session resumes on the same
  * connection. The node itself repeats a forwarded renewal, or a write with a key, at the successor
  * ({@code RepeatableCall}), which also serves clients over HTTP. Other forwarded calls get one more second, in which a
@@ -39,8 +43,8 @@
  *   <li>When an answer is one step overdue, the client asks that node, the suspect, for its status on the same
  *       connection. It repeats that at each step, and more slowly after 1.5 s.
  *   <li>If the suspect is silent for another step, or the wait reaches 1 s, the client also asks a witness on a second
- *       connection. While no witness serves, it adds further ones. A busy session asks a witness after two steps in any
- *       case.
+ *       connection. While no witness serves or is in an election, it adds further ones.
+ *       A busy session asks a witness after two steps in any case.
  *   <li>The answer of a witness can move the home there, with session, views and waiting writes:
  * </ol>
  *
@@ -85,9 +89,9 @@
  *       ({@code LagAwareTimer}). A starved client thus opens no further connections.
  * </ul>
  *
- * <p>Rejected: a standing second connection (twice the connections for a rare event); a move as soon as any other node
- * answers (each pause of a node would move its writers); keep-alive pings of gRPC (they do not show whether a node can
- * forward).
+ * <p>Rejected: a standing second connection for each client (twice the connections for a rare event); a move as soon as
+ * any other node answers (each pause of a node would move its writers); keep-alive pings of gRPC (they do not show
+ * whether a node can forward).
  *
  * <h2>A Java client has one home node</h2>
  *

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.client.internal.routing;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.client.internal.mapping.ErrorMapper;
@@ -16,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The decisions of the router. Its first home is the first endpoint, and the session begins with the leader B. */
 final class RouterTest {
@@ -254,6 +254,38 @@ final class RouterTest {
         keepAlive();
 
         assertThat(streams).extracting(Route::address).containsExactly(follower, C);
+    }
+
+    @Test
+    void nodeThatHasJustNamedTheNewLeaderMayBeSlow() {
+        follow(B, 1, A, B, C);
+        openBusySession();
+        reports.remove(B);
+        follow(C, 2, A, C);
+        waitFor(Times.STEP.multipliedBy(2));
+        assertThat(streams).last().extracting(Route::address).isEqualTo(A);
+        probed.clear();
+
+        waitFor(Times.NEW_TERM.minusMillis(1));
+        assertThat(probed).isEmpty();
+
+        pass(Times.STEP);
+        assertThat(probed).isNotEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true", "2, false"})
+    void furtherWitnessWaitsOnlyForAnElectionThatHasBegun(long termOfWitness, boolean isAskedEarly) {
+        follow(B, 1, A, B, C);
+        openBusySession();
+        reports.remove(B);
+        reports.put(A, new Report(State.NOT_READY, A, "", termOfWitness));
+
+        waitFor(Times.ELECTION);
+        assertThat(probed.stream().anyMatch(route -> route.address().equals(C))).isEqualTo(isAskedEarly);
+
+        pass(Times.MAX_STEP);
+        assertThat(probed).extracting(Route::address).contains(C);
     }
 
     @Test
