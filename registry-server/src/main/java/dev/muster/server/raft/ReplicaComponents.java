@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft;
 
-import dev.muster.server.raft.snapshot.SnapshotTrigger;
-import dev.muster.server.replica.Peer;
 import dev.muster.server.leadership.LeadershipController;
 import dev.muster.server.leadership.StepDownReason;
 import dev.muster.server.memory.HeapShortage;
@@ -39,6 +37,7 @@ import dev.muster.server.raft.rpc.PeerRpc;
 import dev.muster.server.raft.rpc.PeerRpcType;
 import dev.muster.server.raft.rpc.RatisProperties;
 import dev.muster.server.raft.snapshot.SnapshotReceiver;
+import dev.muster.server.raft.snapshot.SnapshotTrigger;
 import dev.muster.server.raft.state.RegistryStateMachine;
 import dev.muster.server.raft.state.SnapshotScheduler;
 import dev.muster.server.raft.state.StateWaiters;
@@ -51,6 +50,7 @@ import dev.muster.server.raft.transport.PeerLinkFactory;
 import dev.muster.server.raft.transport.PeerServer;
 import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.LocatedState;
+import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaListener;
 import dev.muster.server.replica.ReplicaListeners;
@@ -177,13 +177,7 @@ final class ReplicaComponents {
                 System::currentTimeMillis,
                 leadership.notLeaderError());
         this.snapshotScheduler = new SnapshotScheduler(
-                options,
-                this::snapshotTurn,
-                stateMachine,
-                files.snapshots(),
-                files.groupFolder(),
-                this::log,
-                metrics);
+                options, this::snapshotTurn, stateMachine, files.snapshots(), files.groupFolder(), this::log, metrics);
         this.followerReadiness = new FollowerReadiness(
                 () -> timeouts.max().multipliedBy(READINESS_TIMEOUTS), stateMachine::position, System::nanoTime);
         this.commits = new CommitProgress(node, timeouts, System::nanoTime);

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft;
 
-import dev.muster.server.raft.snapshot.SnapshotTrigger.Turn;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.server.raft.config.RaftOptions;
 import dev.muster.server.raft.snapshot.SnapshotTrigger;
+import dev.muster.server.raft.snapshot.SnapshotTrigger.Turn;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class SnapshotTriggerTest {
     private static final long MIB = 1 << 20;
@@ -19,8 +19,7 @@ final class SnapshotTriggerTest {
     private long now;
     private long newestIndex;
     private long newestBytes;
-    private final SnapshotTrigger trigger =
-            trigger(new Turn(0, 1));
+    private final SnapshotTrigger trigger = trigger(new Turn(0, 1));
 
     private SnapshotTrigger trigger(Turn turn) {
         return new SnapshotTrigger(OPTIONS, () -> turn, () -> now, () -> newestIndex, () -> newestBytes);

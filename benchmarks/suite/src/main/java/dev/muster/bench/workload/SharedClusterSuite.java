@@ -69,9 +69,7 @@ final class SharedClusterSuite implements Suite {
                     .findFirst()
                     .orElseThrow(() -> new IllegalArgumentException("no suite has " + workloads));
             List<String> wanted = workloads.stream().filter(wants).toList();
-            return wanted.isEmpty()
-                    ? Optional.empty()
-                    : Optional.of(new Part((ShareableSuite) suite, wanted, kinds));
+            return wanted.isEmpty() ? Optional.empty() : Optional.of(new Part((ShareableSuite) suite, wanted, kinds));
         }
     }
 

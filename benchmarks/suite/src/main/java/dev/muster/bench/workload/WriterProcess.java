@@ -109,8 +109,8 @@ final class WriterProcess implements AutoCloseable {
         });
         // Closes only with the process, so that the log is complete when the benchmark notices a failure.
         Socket benchmark = new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(arguments[0]));
-        RetryingWriter.Factory factory = new Gson()
-                .fromJson(arguments[2], Class.forName(arguments[1]).asSubclass(RetryingWriter.Factory.class));
+        RetryingWriter.Factory factory =
+                new Gson().fromJson(arguments[2], Class.forName(arguments[1]).asSubclass(RetryingWriter.Factory.class));
         List<SteadyWriter> writers = new ArrayList<>();
         for (int i = 0; i < Integer.parseInt(arguments[3]); i++) {
             writers.add(SteadyWriter.start(factory.create("i-" + i), INTERVAL));

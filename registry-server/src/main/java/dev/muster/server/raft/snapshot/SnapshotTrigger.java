@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft.snapshot;
 
-import java.util.List;
-import java.util.function.Supplier;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.muster.server.raft.config.RaftOptions;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Decides when a snapshot is due: after a number or a size of log entries, or after some time if the state

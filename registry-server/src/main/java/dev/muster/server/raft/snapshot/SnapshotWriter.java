@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft.snapshot;
 
-import java.io.InputStream;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.muster.core.snapshot.SnapshotCodec;
 import dev.muster.server.metrics.RaftMetrics;
@@ -11,6 +10,7 @@ import dev.muster.server.replica.Replica.SnapshotTaken;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.v1.Reason;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

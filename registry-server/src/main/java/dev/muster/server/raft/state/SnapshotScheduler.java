@@ -9,7 +9,6 @@ import dev.muster.server.raft.snapshot.SnapshotStore;
 import dev.muster.server.raft.snapshot.SnapshotTrigger;
 import dev.muster.server.raft.snapshot.SnapshotWriter;
 import dev.muster.server.replica.Failures;
-import dev.muster.server.replica.LocatedState;
 import dev.muster.server.replica.Replica.SnapshotTaken;
 import dev.muster.server.task.MessageThrottle;
 import java.io.IOException;
@@ -114,7 +113,8 @@ public final class SnapshotScheduler implements AutoCloseable {
 
     /** Writes a snapshot if that shortens the next start, and waits for it for a short time. */
     public void takeBeforeStop() {
-        if (!writer.isWriting() && !trigger.shortensStart(stateMachine.located().index(), stateMachine.appliedBytes())) {
+        if (!writer.isWriting()
+                && !trigger.shortensStart(stateMachine.located().index(), stateMachine.appliedBytes())) {
             return;
         }
         try {
