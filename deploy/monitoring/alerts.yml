@@ -178,7 +178,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          manual: docs/operating/hosts.md#renew-certificates
+          manual: docs/operating/certificates.md
           summary: >-
             The TLS certificate ({{ $labels.use }}) of {{ $labels.instance }} ({{ $labels.job }}) is valid until
             {{ $value | humanizeTimestamp }}.
@@ -346,7 +346,9 @@ groups:
         annotations:
           manual: docs/using/numbers.md#warnings
           summary: "{{ $labels.job }} has {{ $value }} keyspaces that issue no numbers ({{ $labels.state }})."
-          description: "'muster keys ls' names them. Resume them, raise their maximum, or retire those that nobody needs."
+          description: >-
+            'muster keys ls' names them. Resume them, raise their maximum, or retire those that nobody needs. Resume a keyspace only
+            above all key sets and reserves that were handed out, or its numbers repeat.
 
       - alert: MusterKeyspaceAlmostFull
         expr: max by (job, state) (muster_keyspaces{state=~"nearly_exhausted|high_ceiling"}) > 0

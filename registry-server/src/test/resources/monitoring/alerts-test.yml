@@ -263,7 +263,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: m, instance: d, use: node}
             exp_annotations:
-              manual: docs/operating/hosts.md#renew-certificates
+              manual: docs/operating/certificates.md
               summary: The TLS certificate (node) of d (m) is valid until 1970-01-01 00:11:00 +0000 UTC.
               description: >-
                 'hosts.sh renew' or 'muster tls renew' issues new certificates. Nodes use replaced files without a restart.

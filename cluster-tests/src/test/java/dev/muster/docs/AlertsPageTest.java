@@ -88,7 +88,8 @@ final class AlertsPageTest {
     }
 
     private static String prose(Object template) {
-        String text = ACTION.matcher(template.toString())
+        // In a message, the unit completes a value such as 20Mi.
+        String text = ACTION.matcher(template.toString().replace("}}B ", "}} bytes "))
                 .replaceAll(action -> action.group(1).toUpperCase(Locale.ROOT));
         return COMMAND.matcher(text).replaceAll("`$1`");
     }
