@@ -130,7 +130,7 @@ tests:
               manual: docs/operating/backup.md#regular-backups
               summary: m has a problem with its regular backups.
               description: >-
-                'muster status' names the host, the folder and the problem, and when the last good backup was saved. Correct the
+                'muster status' names the host, the directory and the problem, and when the last good backup was saved. Correct the
                 cause: the next attempt follows within 10 minutes. Until then, no old backup is deleted.
       - eval_time: 29h
         alertname: MusterBackupLost
@@ -140,7 +140,7 @@ tests:
               manual: docs/operating/backup.md#regular-backups
               summary: m has lost a process that saves regular backups, 1 are left.
               description: >-
-                Nobody saves backups to a folder any more. 'muster events ls --namespace muster --service backup' names the host.
+                Nobody saves backups to a directory any more. 'muster events ls --namespace muster --service backup' names the host.
                 On its host, 'muster keeper ps' and 'muster keeper logs backup' show why. If the backups were moved or given up,
                 silence this alert for a week.
       - eval_time: 29h
@@ -157,6 +157,7 @@ tests:
   - name: single incidents of units, and then repeated ones
     interval: 1m
     input_series:
+      - {series: 'muster_build_info{job="m", instance="a"}', values: '1x30'}
       - {series: 'muster_unit_incidents{job="m", instance="a", kind="memory_replacement"}', values: '1x9 2x9 0x9'}
       - {series: 'muster_unit_incidents{job="m", instance="a", kind="crash_loop"}', values: '2x9 3x9 0x9'}
       - {series: 'muster_unit_incidents{job="m", instance="a", kind="failed_deployment"}', values: '0x9 1x9 0x9'}
