@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Proposes updates of dependencies. The clients for Python and Node.js have none.
+# The versions in .ci/install and the scripts of the console are updated by hand.
 version: 2
 
 updates:

@@ -3,7 +3,8 @@
 # Checks that the tests detect each mutant. Applies each patch in mutants/ to a copy of the sources of HEAD. A patch
 # removes one safeguard and names a test. That test has to pass without the patch, and to fail with it. If the patch has
 # a line "failure: TEXT", the report of the failure has to contain that text. A line "options: -Dtest.scale=full"
-# is for a mutant that only many seeds detect.
+# is for a mutant that only many seeds detect. Only the patched files are compiled again, so a patch must not change a
+# signature, or a constant that another file of the product inlines.
 #   cluster-tests/mutants.sh                  tests all mutants
 #   cluster-tests/mutants.sh no-watchdog ...  tests only these mutants
 set -eu

@@ -1,6 +1,11 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
 # Operates a cluster in Kubernetes with kubectl. See --help and docs/operating/kubernetes.md.
+#
+# An upgrade evicts the pods one by one. For a repair, an init container holds the node, so no object of Helm changes.
+# Rejected: a rolling update (ignores the budget); ordered pod management (the first pod would wait for a majority for
+# ever); an operator or hook (needs rights on the API); repairs that patch the StatefulSet (tools undo that) or delete
+# claims (a bad backup then leaves nothing).
 set -euo pipefail
 umask 077
 

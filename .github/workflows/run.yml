@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Calls .ci/run on a machine with what it needs: Debian, root, JDK 17 and 25, npm and micromamba.
+# The container is privileged. The workflows pass actionlint, but have not run on GitHub: expect to adjust the container or
+# the time limits after their first run.
 name: run
 
 on:

@@ -42,6 +42,15 @@ The remaining requests for numbers, and registrations, have ordinary keys. If th
 two attempts, it executes the retry too, which can leave a gap in the numbers or fence the registration.
 """
 
+# The clients for Python and Node.js have one design. They use HTTP and the standard library, and have no session.
+# "transport" chooses nodes and repeats each write with one idempotency key. "registration" renews a lease of its
+# own, so the number of instances in a renewal shows a removal or replacement, without new state in the core. "view"
+# reads server-sent events, and "lock" uses the lock calls. "serving" ties a registration to a server, and "runtime"
+# has all that forks and gevent change.
+#
+# Rejected: gRPC (large dependencies); short polls (the whole list each time); a new type of event for progress
+# (older readers expect none).
+
 from ._client import Client
 from ._errors import LockBusyError, LockLostError, MusterError, UnavailableError, UnknownOutcomeError
 from ._instance import Endpoint, Instance

@@ -20,7 +20,7 @@ final class PagesTest {
     private static final int MAX_USING_WORDS = 9_000;
     private static final int MAX_WHOLE_GUIDE_WORDS = 30_000;
     private static final int MAX_INTERNALS_WORDS = 11_000;
-    private static final int MAX_HANDWRITTEN_WORDS = 83_000;
+    private static final int MAX_HANDWRITTEN_WORDS = 80_000;
     private static final Pattern HISTORY =
             Pattern.compile("(?i)\\blevel\\s+\\d|\\[feature\\s+level|(?<![\\d.])0\\.\\d+\\.0\\b(?!\\.\\d)");
 

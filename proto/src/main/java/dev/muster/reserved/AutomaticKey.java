@@ -11,6 +11,11 @@ import org.jspecify.annotations.Nullable;
  * reached before the first attempt. So the registry can tell a new key from a key whose result it may have forgotten.
  * The text form decides results of the core, and never changes. Immutable.
  *
+ * <p>A key of the form {@code muster-auto:EPOCH_ID:REVISION:UUID} is an automatic key. Take {@code epochId} and
+ * {@code revision} from a recent response, and write a random UUID in lower case. The registry stores these keys apart
+ * from the others, also with rejections. If it may have forgotten the key, it refuses the request, by HTTP with 410,
+ * and does not execute that attempt. Use a new key then, unless an earlier attempt has an unknown outcome.
+ *
  * @param epochId the epoch of a recent response
  * @param revision the revision of that response
  * @param nonce a random text that distinguishes the writes with this position

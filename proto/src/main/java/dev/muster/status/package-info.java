@@ -2,5 +2,13 @@
 /**
  * What nodes and clients have to read alike: how errors of the registry travel in gRPC statuses, the details of errors and events, and how
  * bad the state of a service is.
+ *
+ * <h2>Programs decide by fields, and texts are for people</h2>
+ *
+ * <p>Events and errors have a field for each detail that a program needs, so better wording changes no behaviour.
+ * {@code Details} reads the field, or the text of an older node.
+ *
+ * <p>Rejected: a reason for each kind of refusal (released clients treat an unknown reason as a failure that does not
+ * come from a registry).
  */
 package dev.muster.status;

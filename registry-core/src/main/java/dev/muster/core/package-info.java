@@ -71,6 +71,44 @@
  * reserve. One that has grown by at most 1/64 of the quota may use a quarter, and one that has grown more is refused.
  *
  * <p>Leases, sessions and locks belong to a principal. One that leaks them can use only an eighth of the reserve.
+ *
+ * <h2>Formats</h2>
+ *
+ * <p>All formats are version 1.
+ *
+ * <ul>
+ *   <li>API, in {@code proto/src/main/proto/muster/v1}: Fields are added, never changed or removed.
+ *   <li>Log entry, in {@code EntryCodec}: Magic, CRC, version, cluster, group, count, commands.
+ *   <li>Command, in {@code muster/internal/v1/log.proto}: Operation numbers are never reused.
+ *   <li>Snapshot, in {@code SnapshotCodec}: Framed sections with CRCs. Unknown required sections are refused, optional
+ *       ones skipped.
+ *   <li>Backup, in {@code BackupFile}: A snapshot, renamed to its final name after it was read back.
+ *   <li>Followed backup, in {@code BackupFolder}, {@code FollowLog}: A snapshot and log entries, each with a CRC and
+ *       its chain.
+ *   <li>Followed site, in {@code FollowedSite}, {@code SiteContact}: The subdirectory {@code site} of a followed
+ *       backup; see docs/reference/files-and-ports.md#files.
+ *   <li>Event files, in {@code Segment}: Records with a CRC that covers epoch and sequence number.
+ *   <li>Client cache, in {@code DiskCache}: Magic, CRC, time and the list as received. Replaced atomically.
+ *   <li>Resume, event tokens, in {@code ResumeToken}, {@code EventToken}: Opaque to clients, with a checksum.
+ *   <li>Identity, durable mark, in {@code Identity}, {@code DurableMark}: Checksummed; replaced atomically or written
+ *       alternately.
+ * </ul>
+ *
+ * <h2>The log contains the public requests</h2>
+ *
+ * <p>{@code Command} embeds the request messages of the API, so there is one schema to read and to bound. An unknown
+ * field is refused, never dropped, because two releases must not apply an entry differently. Credentials must not be
+ * stored, and travel in call metadata.
+ *
+ * <p>Rejected: internal commands (a second model with its own defaults); effects in the log (the leader would decide on
+ * uncommitted state).
+ *
+ * <h2>Revisions are dense and separate from the Raft index</h2>
+ *
+ * <p>Within an epoch, equal revisions mean equal states on all nodes.
+ *
+ * <p>Rejected: the Raft index (has gaps, rises without a change, ends with the log); a counter for each service (cannot
+ * say "have you seen my write" across services); random ids (no order).
  */
 @NullMarked
 package dev.muster.core;

@@ -46,6 +46,16 @@
  * <p>Disk faults use {@code faultfs.c}, a FUSE file system that forgets everything that was not fsynced when power is
  * lost. They need root, {@code /dev/fuse}, a C compiler and {@code libfuse3-dev}, and are left out with a message
  * otherwise.
+ *
+ * <h2>Further ways to run</h2>
+ *
+ * <ul>
+ *   <li>To inject chosen faults, each once, add {@code -Dchaos.faults=silence-leader,block-leader-port} to a run of
+ *       {@code AllFaultsTest#allFaultsUnderLoadViolateNoGuarantee}.
+ *   <li>{@code -Dtest.scale=full} repeats all runs that once failed.
+ *   <li>{@code FaultyDiskTest} runs the disk faults, as root.
+ *   <li>{@code DamagedFolderTest} in {@code registry-server} flips bits and cuts files.
+ * </ul>
  */
 @NullMarked
 package dev.muster.testing.chaos;

@@ -11,6 +11,20 @@
  * <p>A TTL check of Consul is a second lease; when it has ended, {@code MissedChecks} submits {@code MarkDown}.
  * {@code DiscoveryService} adds xDS to the client port, and sends each client what differs from its
  * {@code ResourceSubscription}.
+ *
+ * <h2>Where to change what</h2>
+ *
+ * <ul>
+ *   <li>What bridges answer: {@code EurekaInstance}, {@code ConsulInstance}, {@code ServiceRecords},
+ *       {@code Assignment}.
+ * </ul>
+ *
+ * <h2>Bridges run in the node, behind an interface</h2>
+ *
+ * <p>{@code BridgeCaller} is all that they see, so they cannot reach Raft or storage. Their failures end a request or a
+ * stream at most. They share the node's heap, so their memory is bounded.
+ *
+ * <p>Rejected: processes beside the node (one more program, and a copy of all lists); the client library in the node.
  */
 @NullMarked
 package dev.muster.bridge;

@@ -8,6 +8,21 @@ import java.util.stream.Stream;
 
 /**
  * Moves hosts to separate users. The services of a host keep running; its node restarts, so nodes take turns. For one plan.
+ *
+ * <p>Services could read or write the following. After the conversion:
+ *
+ * <ul>
+ *   <li>The state of the keeper is taken over.
+ *   <li>The data of the node, and backups belong to their users; no link there is followed. The files of the node are
+ *       copied, so that no open file reaches them.
+ *   <li>The manifests of node and backups name their users and certificates; a {@code --then} program now runs as
+ *       {@code muster-backup}. The former text is in {@code FILE.old}.
+ *   <li>{@code operator-token} is replaced by the restart of each node.
+ *   <li>The tokens of keeper and backups are revoked; each host has certificates of its own.
+ *   <li>The shared certificate {@code keeper} is revoked, unless a keeper or another client with a lease still uses it:
+ *       {@code setup} names that host, and you repeat it with {@code --services}.
+ *   <li>Hidden files in the former home are in {@code /var/lib/muster-services}.
+ * </ul>
  */
 final class Conversion {
     private final Request request;

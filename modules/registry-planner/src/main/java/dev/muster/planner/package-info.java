@@ -28,6 +28,24 @@
  * <p>Rejected: instructions only (many steps on each host); a playbook (for one tool only); decisions in bash (untyped,
  * slow to test); ssh from Java (needs a JDK on the operator's machine); a plan as shell code (text from hosts would run
  * beside the key of the CA).
+ *
+ * <h2>Where to change what</h2>
+ *
+ * <ul>
+ *   <li>{@code hosts.sh}: {@code Planner}, and {@code SeparateLayout} for all that {@code setup} adds; a new step is a
+ *       {@code StepKind} with a function in {@code deploy/hosts/steps.sh}.
+ *   <li>{@code hosts.sh deploy} and {@code rollback}: {@code ReleasePlanner}, {@code Switchover},
+ *       {@code RollbackTarget}, {@code Retention}; their steps are in {@code deploy/hosts/release-steps.sh}.
+ * </ul>
+ *
+ * <h2>Notes on the hosts</h2>
+ *
+ * <ul>
+ *   <li>{@code /etc/muster/inventory}: on the host of a node: all present and removed hosts.
+ *   <li>{@code /etc/muster/layout}: says that the host has separate users.
+ *   <li>{@code /etc/muster/unfinished}: its first line marks an interrupted {@code add}, {@code replace} or restore;
+ *       its second makes older scripts refuse the host.
+ * </ul>
  */
 @NullMarked
 package dev.muster.planner;

@@ -21,6 +21,24 @@
  * <p>A list arrives in one message. A lookup has to end within its timeout, while a view waits as long as its list
  * keeps arriving, at 256 KiB in 3 s or faster. A list of more than 1 MiB comes from the client's preferred node, and
  * not through the session.
+ *
+ * <h2>Where to change what</h2>
+ *
+ * <ul>
+ *   <li>When a client retries: {@code Retry}, {@code WriteAttempts}.
+ *   <li>Which node a client uses, and which cluster: {@code Router}, {@code Search}, {@code Times};
+ *       {@code HomeCluster}.
+ * </ul>
+ *
+ * <h2>The Java client needs Java 17, and brings its own gRPC</h2>
+ *
+ * <p>It runs inside other teams' services. Platforms manage versions of gRPC and Protocol Buffers that it does not load
+ * with, and frameworks create beans when they see gRPC. So {@code muster-client} contains both, shaded (10 MB). The
+ * launcher takes the newest JDK, so nodes get newer garbage collectors anyway.
+ *
+ * <p>Rejected: Java 21 or 25 (every user would have to upgrade); the same classes in {@code registry-client} (many
+ * programs have both artifacts); the shaded client in the distribution (slower builds, and the server has the libraries
+ * anyway).
  */
 @NullMarked
 package dev.muster.client.internal;

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The results have a budget of their own, outside of quota and reserve: the newest 10,000, however full the quota
  * is. They take about 6 MiB with UUIDs as keys, and about 29 MiB with the longest keys and the largest batches. They
  * count as data in the memory budget of a node.
+ *
+ * <p>This gate cannot tell a forgotten key from a new one. Results contain no secrets: a client creates each token, and
+ * sends only the hash.
  */
 final class RequestKeyGate {
     private RequestKeyGate() {}

@@ -33,6 +33,22 @@
  *
  * <p>Rejected: Armeria (14 MB, a slower start, no transcoding of streams); protobuf's JSON form (64-bit numbers are
  * strings, and requests nest).
+ *
+ * <h2>The pages of the console</h2>
+ *
+ * <ul>
+ *   <li>Overview: totals, losses by cause, units with an incident within a day, maintenance, the worst services and
+ *       hosts, the nodes.
+ *   <li>Services, Hosts: their states, instances, losses and history.
+ *   <li>Checks: checks that fail or do not run, and why.
+ *   <li>Keepers: their units, deployments and incidents, with the holder of a leak.
+ *   <li>Sites: other sites, the age of copies, failovers.
+ *   <li>Locks: holders, tokens and waiters; waiters need a leader.
+ *   <li>Keyspaces: used shares, warnings and ledgers.
+ *   <li>Nodes: the health of each node, the last change of the leader, and clients whose credentials expire.
+ *   <li>Quota: the use of memory; needs {@code operate} and a leader.
+ *   <li>Events: the event log, with old and new values of updates.
+ * </ul>
  */
 @NullMarked
 package dev.muster.server.http;

@@ -16,6 +16,88 @@
  *   <li>Raft messages have a {@code MessageChecksum}. {@code EntryVerifier} checks the entries that a follower
  *       receives, and {@code DamagedCopies} decides what a node does with its own damaged copy.
  * </ul>
+ *
+ * <h2>Workarounds for availability</h2>
+ *
+ * <p>docs/internals/ratis.md has those for safety.
+ *
+ * <ul>
+ *   <li>Ratis keeps an isolated leader under steady writes. Workaround: {@code ReplicaWatchdog} steps down. Test:
+ *       {@code FailoverTimesTest#leaderIsolatedUnderSteadyWritesStepsDownWithinTwoSeconds}.
+ *   <li>Ratis can close its group while the process runs on. Workaround: {@code ReplicaWatchdog} ends the process.
+ *       Test: {@code RaftReplicaTest#leaderThatRemovesItselfEndsAsARemovedNode}.
+ *   <li>Ratis fixes its election timeouts at the start. Workaround: {@code LiveTimeouts}, by reflection. Test:
+ *       {@code LiveTimeoutsTest#ratisFollowsTimeoutsThatChange}.
+ *   <li>Ratis steps down after a pause that the followers tolerate. Workaround: {@code PauseTolerance}, by reflection.
+ *       Test: {@code LiveTimeoutsTest#leaderStepsDownOnlyAfterAPauseBeyondTheLongerTimeout}.
+ *   <li>Ratis can need two timeouts to miss a leader. Workaround: {@code SilentLeader}. Test:
+ *       {@code SilentLeaderTest#aPausedProcessGetsTheWholeTimeoutAndOneHandshake}.
+ *   <li>Ratis grants crossing pre-votes, which splits the vote. Workaround: {@code ElectionTurns}. Test:
+ *       {@code ElectionTurnsTest#oneOfTwoCrossingPreVotesIsGranted}.
+ *   <li>Ratis votes only when its appenders have stopped. Workaround: {@code PeerAppender} stops without waiting. Test:
+ *       {@code PeerAppenderTest#leaderVotesForItsSuccessorWhileAFollowerOwesItAReply}.
+ *   <li>Ratis closes a new member if the leader fails during its admission. Workaround: {@code PeerRequests} starts the
+ *       member earlier. Test: {@code PeerRequestsTest#nodeThatIsLetInTakesPartWhenItHasReadThatItIsAMember}.
+ *   <li>Ratis never gives up a silent new member under writes. Workaround: {@code PeerAppender} triggers the check.
+ *       Test: {@code PeerAppenderTest#newcomerThatFallsSilentIsGivenUpThoughWritesGoOn}.
+ *   <li>Ratis blocks administrative calls on the lock of its disk writes. Workaround: {@code GroupAdmin} calls on
+ *       another thread. Test: {@code GroupAdminTest#whoGivesAnOrderDoesNotWaitUntilRatisTakesIt}.
+ *   <li>Ratis reports a failed transfer while it holds a lock. Workaround: {@code GroupAdmin} retries on another
+ *       thread. Test: {@code GroupAdminTest#nextIsTriedOnAnotherThreadThanTheOneThatTellsOfTheFailure}.
+ *   <li>Ratis refuses a transfer before the first commit of a leader. Workaround: {@code DamagedCopies} repeats it.
+ *       Test: {@code DamagedCopiesTest#refusedTransferIsRepeatedForOneElectionTimeout}.
+ *   <li>Ratis needs the state PAUSED to install a snapshot, but does not set it. Workaround:
+ *       {@code RegistryStateMachine} sets it. Test:
+ *       {@code RaftReplicaTest#nodeThatWasAwayForLongerThanTheLogGetsASnapshot}.
+ *   <li>Ratis keeps the match index of a follower whose log has shrunk (RATIS-2523). Workaround: {@code PeerAppender}
+ *       lowers the next index. Test: {@code PeerAppenderTest#idleLeaderSendsWhatAFollowerHasLost}.
+ *   <li>Ratis accepts no entries after a composed append has failed. Workaround: {@code RatisProperties} switches
+ *       composing off. Test: {@code RaftReplicaTest#followerAcceptsEntriesAfterAFailedAppend}.
+ *   <li>Ratis can wait a day for its threads when it closes. Workaround: {@code BoundedClose}. Test:
+ *       {@code BoundedCloseTest#partThatHangsIsInterruptedAndLeftBehind}.
+ * </ul>
+ *
+ * <h2>Workarounds for speed</h2>
+ *
+ * <ul>
+ *   <li>Ratis tells followers of a commit only with the next message. Workaround: {@code PeerAppender} tells them at
+ *       once. Test: {@code RaftReplicaTest#followersHearOfALoneWriteLongBeforeTheNextHeartbeat}.
+ *   <li>Ratis learns the commit index only from a leader. Workaround: {@code ReplicaFiles#restoreCommitIndex}. Test:
+ *       {@code RaftReplicaTest#restartedNodeAppliesItsCommittedEntriesWithoutALeader}.
+ *   <li>Ratis answers each heartbeat on a second thread. Workaround: {@code RepeatedHeartbeats}. Test:
+ *       {@code RepeatedHeartbeatsTest#aRepetitionGetsTheSameReplyWithItsOwnCallId}.
+ *   <li>Ratis writes snapshots on the thread that applies the log. Workaround: {@code SnapshotWriter}. Test:
+ *       {@code RaftReplicaTest#stateSurvivesTheStopOfAllNodes}.
+ *   <li>Ratis updates a histogram for each step of each write. Workaround: {@code LogSyncTimes} keeps only that of the
+ *       fsync. Test: {@code MonitoringTest#lostQuorumRaisesAnAlert}.
+ * </ul>
+ *
+ * <h2>Workarounds for files</h2>
+ *
+ * <ul>
+ *   <li>Ratis takes all entries that it finds at its start for durable. Workaround: {@code SegmentPreflight} fsyncs
+ *       them. Test: {@code FaultyDiskTest#logsOfKilledProcessesSurviveAPowerLossOfAllNodes}.
+ *   <li>Ratis takes a vanished log for empty, and votes. Workaround: {@code StoragePreflight} compares with the
+ *       {@code DurableMark}. Test: {@code StoragePreflightTest#vanishedLogIsRefused}.
+ *   <li>Ratis refuses a log with a torn last entry. Workaround: {@code SegmentPreflight} cuts it. Test:
+ *       {@code StoragePreflightTest#halfWrittenLastEntryIsCutAndReported}.
+ *   <li>Ratis ignores the entries behind a zeroed header. Workaround: the start is refused. Test:
+ *       {@code StoragePreflightTest#zeroedHeaderWithEntriesBehindItIsRefused}.
+ *   <li>Ratis waits for ever for a missing entry. Workaround: the start is refused. Test:
+ *       {@code StoragePreflightTest#closedSegmentPassesOnlyWithEveryEntryOfItsName}.
+ *   <li>Ratis has no checksum for votes. Workaround: {@code MetadataPreflight} compares with a copy. Test:
+ *       {@code StoragePreflightTest#damagedVotesAreRefusedUnlessTheyForgetNothing}.
+ *   <li>Ratis has none for members, and truncates their file on a full disk. Workaround: {@code MembersCopy}. Test:
+ *       {@code MembersCopyTest#fileThatAFullDiskHasTruncatedDoesNotReplaceTheCopy}.
+ *   <li>Ratis deletes old snapshots before the received one is durable. Workaround: {@code SnapshotReceiver} fsyncs
+ *       first. Test: {@code SnapshotReceiverTest#olderSnapshotsAreNotReplacedByOneThatCannotBeMadeDurable}.
+ *   <li>Ratis keeps the chunks of an interrupted transfer. Workaround: {@code SnapshotReceiver} deletes them. Test:
+ *       {@code SnapshotReceiverTest#piecesOfASnapshotThatBrokeOffAreDeletedWhenTheNextBegins}.
+ *   <li>Ratis continues if it cannot move a snapshot into place. Workaround: the node exits. Test:
+ *       {@code SnapshotReceiverTest#nodeEndsWhenASnapshotCannotBeMovedIntoPlace}.
+ *   <li>Ratis replaces the directory of snapshots in several steps. Workaround: {@code SnapshotStore} finds the renamed
+ *       directory. Test: {@code SnapshotStoreTest#whatWasMovedAsideForAnInstalledSnapshotThatNeverCameIsPutBack}.
+ * </ul>
  */
 @NullMarked
 package dev.muster.server.raft;

@@ -19,6 +19,13 @@
  *
  * <p>A refusal comes from a host that is reachable, and is never delayed. A delayed result is written all the same,
  * because only the registry can show it to the second checker, to mirrors and to operators.
+ *
+ * <h2>Where to change what</h2>
+ *
+ * <ul>
+ *   <li>Health checks: {@code CheckReader} (keys), {@code CheckEvaluation} (status), {@code host.probe.ProbeConnection}
+ *       (protocols), {@code PostedCheck} (Consul).
+ * </ul>
  */
 @NullMarked
 package dev.muster.sync.checker;

@@ -28,6 +28,14 @@
  * them, and is in the event log. The price is a moment with an empty list.
  *
  * <p>Rejected: failover at each read; waiting for an empty list (the expiry budget holds dead instances for a minute).
+ *
+ * <h2>A mirror is a client at the receiving site</h2>
+ *
+ * <p>Nodes of different sites never talk, so no site needs another one to start, and releases and CAs can differ. The
+ * role at the source decides what leaves it. Copies travel one hop, so there are no loops.
+ *
+ * <p>Rejected: a followed backup (it has all principals); discovery of the source's members (their names can lead
+ * elsewhere at another site).
  */
 @NullMarked
 package dev.muster.sync.mirror;
