@@ -30,7 +30,8 @@ final class SelectionTest {
     void commandsSelectWhatTheManualPromises() {
         assertThat(selected())
                 .contains("AllFaultsTest#allFaultsUnderLoadViolateNoGuarantee")
-                .anyMatch(test -> test.startsWith("UpgradeTest#"));
+                .anyMatch(test -> test.startsWith("RecordedEdgesTest#"));
+        assertThat(selected("release")).anyMatch(test -> test.startsWith("UpgradeTest#"));
         assertThat(PROJECT.guarantees().values())
                 .hasSizeGreaterThanOrEqualTo(19)
                 .allSatisfy(tests -> assertThat(tests).containsAnyElementsOf(selected("release")));
