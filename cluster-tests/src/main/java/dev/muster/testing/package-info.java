@@ -8,12 +8,12 @@
  * processes with {@code Child} and {@code Jvm}, and run a series of seeds with {@code SeedRunner}.
  *
  * <p>The nodes of a cluster test are processes, or run in the JVM of the test with the option {@code embedded} of
- * {@code ClusterTest}. Both have real Raft, disks and sockets. Embedded nodes start much faster, but their end is no
+ * {@code @ClusterTest}. Both have real Raft, disks and sockets. Embedded nodes start much faster, but their end is no
  * SIGKILL: tests of durability use processes. {@code -Dcluster.test.processes=true} uses processes everywhere.
  *
  * <p>{@code await()} waits for 60 s, which only ends a test that hangs.
  *
- * <p>A test of a promised time names the limit. In {@code cluster-tests} it has the annotation {@code Timed}: it first
+ * <p>A test of a promised time names the limit. In {@code cluster-tests} it has the annotation {@code @Timed}: it first
  * waits for a quiet machine, and is skipped if there is none.
  *
  * <h2>Kinds of tests</h2>
