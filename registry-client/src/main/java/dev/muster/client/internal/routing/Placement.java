@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,15 +85,30 @@ final class Placement {
         });
     }
 
-    /** The follower is the node that a {@link Search} asks first. A connection without calls would be closed. */
+    /** Tries the followers in the order in which a {@link Search} asks them. A connection without calls would be closed. */
     private void keepFollowerConnected() {
-        String follower = nodes.home().equals(nodes.leader) ? nodes.nextAfter(nodes.leader) : nodes.home();
         long now = clock.getAsLong();
-        if (!follower.equals(nodes.leader) && now - nextFollowerProbeNanos >= 0) {
+        if (now - nextFollowerProbeNanos >= 0) {
             nextFollowerProbeNanos = now + Times.SETTLING.toNanos();
-            Route route = nodes.route(follower);
-            actions.probe(route, report -> giveUpIfUnreachable(route, report));
+            connectFirstReachable(Stream.concat(Stream.of(nodes.home()), nodes.inTurnAfter(nodes.leader).stream())
+                    .distinct()
+                    .filter(node -> !node.equals(nodes.leader))
+                    .toList()
+                    .iterator());
         }
+    }
+
+    private void connectFirstReachable(Iterator<String> candidates) {
+        if (!candidates.hasNext()) {
+            return;
+        }
+        Route route = nodes.route(candidates.next());
+        actions.probe(route, report -> {
+            if (report.state() == Report.State.UNREACHABLE) {
+                nodes.giveUp(route);
+                connectFirstReachable(candidates);
+            }
+        });
     }
 
     /** The working stream stays until a node is found: if all nodes are full, its views might not be admitted again. */
@@ -131,10 +147,6 @@ final class Placement {
 
     private void probed(Route route, Report report) {
         target = null;
-        giveUpIfUnreachable(route, report);
-    }
-
-    private void giveUpIfUnreachable(Route route, Report report) {
         if (report.state() == Report.State.UNREACHABLE) {
             nodes.giveUp(route);
         }

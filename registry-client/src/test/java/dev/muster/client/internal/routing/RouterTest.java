@@ -257,6 +257,19 @@ final class RouterTest {
     }
 
     @Test
+    void busySessionConnectsAnotherFollowerWhileItsHomeIsUnreachable() {
+        follow(B, 1, A, B, C);
+        openBusySession();
+        reports.put(A, new Report(State.UNREACHABLE));
+        probed.clear();
+
+        pass(Times.SETTLING);
+        keepAlive();
+
+        assertThat(probed).extracting(Route::address).containsExactly(A, C);
+    }
+
+    @Test
     void nodeThatHasJustNamedTheNewLeaderMayBeSlow() {
         follow(B, 1, A, B, C);
         openBusySession();
@@ -324,8 +337,14 @@ final class RouterTest {
 
     private void keepAlive() {
         router.keepAliveAnswered(Duration.ofMillis(1));
-        answers.forEach(Runnable::run);
-        answers.clear();
+        deliverAnswers();
+    }
+
+    /** An answer may cause a further probe. */
+    private void deliverAnswers() {
+        while (!answers.isEmpty()) {
+            answers.remove(0).run();
+        }
     }
 
     private Route openSession() {
@@ -366,8 +385,7 @@ final class RouterTest {
             now = wake;
             wake = Long.MAX_VALUE;
             router.tick();
-            answers.forEach(Runnable::run);
-            answers.clear();
+            deliverAnswers();
         }
         now = end;
     }
