@@ -163,6 +163,17 @@ final class SnapshotTriggerTest {
     }
 
     @Test
+    void snapshotBecomesUrgentWhenTheLeaderHasSentANewerOne() {
+        newestIndex = 5;
+        trigger.onSnapshotStarted(10, MIB);
+        assertThat(trigger.isUrgent(10, MIB)).isFalse();
+
+        newestIndex = 1_000_000;
+
+        assertThat(trigger.isUrgent(1_000_000, MIB)).isTrue();
+    }
+
+    @Test
     void logThatIsShortBesideTheStateDoesNotDelayAStart() {
         assertThat(trigger.shortensStart(1, MIB / 4 - 1)).isFalse();
         assertThat(trigger.shortensStart(1, MIB / 4)).isTrue();

@@ -145,10 +145,10 @@ public final class SnapshotTrigger {
 
     /**
      * Whether the snapshot that is being written has to finish quickly. Its state keeps all objects in memory that later writes have
-     * replaced, and it holds up the next snapshot.
+     * replaced, or all of them after the leader has sent a newer snapshot. It also holds up the next snapshot.
      */
     public synchronized boolean isUrgent(long index, long bytes) {
-        return isDue(index, bytes) || bytes - lastBytes >= MIN_BYTES;
+        return isDue(index, bytes) || bytes - lastBytes >= MIN_BYTES || newestIndex.getAsLong() > lastIndex;
     }
 
     /** Whether the log since the newest snapshot takes a considerable part of a start. */
