@@ -3,7 +3,6 @@ package dev.muster.bench.system;
 
 import com.google.gson.Gson;
 import java.io.BufferedReader;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
@@ -14,9 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** More {@link Clients} than one process may have connections for, distributed over several processes. Not thread-safe. */
 public final class Crowd implements AutoCloseable {
@@ -26,6 +22,12 @@ public final class Crowd implements AutoCloseable {
     /** Longer than a wave, so that a process can say what is missing. */
     private static final int TIMEOUT_MILLIS =
             Math.toIntExact(Wave.TIMEOUT.plusSeconds(30).toMillis());
+
+    /** The second compiler would take more CPU time from the servers than it saves in a minute. */
+    private static final ClientJvm JVM = new ClientJvm(
+            CrowdMember.class,
+            "2g",
+            List.of("-XX:+UseSerialGC", "-XX:+UseTransparentHugePages", "-XX:TieredStopAtLevel=1"));
 
     private final Path folder;
     private final List<Node> processes = new ArrayList<>();
@@ -58,26 +60,11 @@ public final class Crowd implements AutoCloseable {
 
     private void add(ServerSocket listener, Clients.Factory factory, long first, long count) throws IOException {
         String name = "clients" + (processes.size() + 1);
-        processes.add(Node.start(
-                Node.Machine.JVM,
+        processes.add(JVM.start(
                 name,
                 folder.resolve(name + ".log"),
-                Map.of(),
+                factory.jars(),
                 List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        // A full collection would stop all clients at once, so the heap never has to grow.
-                        "-Xms2g",
-                        "-Xmx2g",
-                        "-XX:+UseSerialGC",
-                        "-XX:+UseTransparentHugePages",
-                        // The second compiler would take more processor time from the servers than it saves in a
-                        // minute.
-                        "-XX:TieredStopAtLevel=1",
-                        "--enable-native-access=ALL-UNNAMED",
-                        "-cp",
-                        Stream.concat(factory.jars().stream(), Stream.of(System.getProperty("java.class.path")))
-                                .collect(Collectors.joining(File.pathSeparator)),
-                        CrowdMember.class.getName(),
                         Integer.toString(listener.getLocalPort()),
                         factory.getClass().getName(),
                         new Gson().toJson(factory),

@@ -2,11 +2,11 @@
 package dev.muster.bench.workload;
 
 import com.google.gson.Gson;
+import dev.muster.bench.system.ClientJvm;
 import dev.muster.bench.system.Node;
 import dev.muster.bench.system.RetryingWriter;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
-import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -16,9 +16,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * A process with many {@link SteadyWriter}s, each with a client of its own. Unlike the process of the benchmark, it can have the client
@@ -29,6 +26,7 @@ final class WriterProcess implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofMillis(50);
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final ClientJvm JVM = new ClientJvm(WriterProcess.class, "1g", List.of());
 
     private final Node process;
     private final Socket connection;
@@ -48,22 +46,11 @@ final class WriterProcess implements AutoCloseable {
         Path log = folder.resolve("writers.log");
         try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             listener.setSoTimeout(Math.toIntExact(TIMEOUT.toMillis()));
-            Node process = Node.start(
-                    Node.Machine.JVM,
+            Node process = JVM.start(
                     "writers",
                     log,
-                    Map.of(),
+                    factory.jars(),
                     List.of(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            // A full collection would stop all writers at once, so the heap never has to grow.
-                            "-Xms1g",
-                            "-Xmx1g",
-                            "--enable-native-access=ALL-UNNAMED",
-                            "-cp",
-                            Stream.concat(factory.jars().stream(), Stream.of(System.getProperty("java.class.path")))
-                                    .collect(Collectors.joining(File.pathSeparator)),
-                            WriterProcess.class.getName(),
                             Integer.toString(listener.getLocalPort()),
                             factory.getClass().getName(),
                             new Gson().toJson(factory),
