@@ -70,6 +70,7 @@ final class HostsDeployIT {
         jarOfTheManualServes();
         String first = directoriesServe();
         servicesAreConfined();
+        revokedAccessStaysRevoked();
         sameReleaseFollowsNewVariablesAndLostRights();
         String second = laterDeploymentNeedsNoCertificates();
         interruptedDeploymentExcludesAnotherAndIsRepeated();
@@ -130,8 +131,17 @@ final class HostsDeployIT {
                 .matches("/etc/muster/deployed/web\n" + WEB_RELEASES + "/\\w+\n1\n");
     }
 
-    private void sameReleaseFollowsNewVariablesAndLostRights() throws Exception {
+    private void revokedAccessStaysRevoked() throws Exception {
         operate("muster access delete web");
+
+        assertThat(ends(0, deploy("1"))).contains("the access of web was revoked");
+
+        assertThat(operate("muster access ls")).doesNotContainPattern("(?m)^web ");
+    }
+
+    /** Without principal and role, the registry is as after the restore of an older backup. */
+    private void sameReleaseFollowsNewVariablesAndLostRights() throws Exception {
+        operate("muster access delete-role service.web");
         rack.succeeds("epsilon", "echo ROTATED=1 >>/etc/muster/secrets.env");
 
         assertThat(ends(0, deploy("1")))

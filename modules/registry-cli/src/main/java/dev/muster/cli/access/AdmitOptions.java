@@ -41,7 +41,10 @@ final class AdmitOptions {
             description = "Changes only the registry, for a certificate with the common name NAME from elsewhere.")
     private boolean issuesNothing;
 
-    @Option(names = "--no-adopt", description = "Refuses an existing principal that this command has not admitted.")
+    @Option(
+            names = "--no-adopt",
+            description =
+                    "Refuses an existing principal that this command has not admitted, and a name whose access was revoked.")
     private boolean adoptsNothing;
 
     ServiceAccess service(String namespace) {

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * principal as that of a service. Immutable.
  *
  * @param name of the service, its principal and its certificate
- * @param adopts whether a principal that lacks the role may get it
+ * @param adopts whether a principal that lacks the role may get it, and whether revoked access may be restored
  */
 record ServiceAccess(String name, List<AccessRule> rules, boolean adopts) {
     private static final String ROLE_PREFIX = "service.";
@@ -88,6 +88,16 @@ record ServiceAccess(String name, List<AccessRule> rules, boolean adopts) {
                             + name);
         }
         List<AccessRule> present = rulesOf(list, role());
+        // A revocation leaves the role behind; the restore of a backup from before the admission does not.
+        boolean wasRevoked =
+                !present.isEmpty() && Admissions.ownerOf(name, list).isEmpty();
+        if (wasRevoked && !adopts) {
+            throw new CliException(
+                    ExitCode.REFUSED,
+                    "the access of " + name + " was revoked, and nothing was changed (expected: principal " + name
+                            + " with its certificate, or no role " + role() + "); if no key of " + name
+                            + " has leaked, run: muster access admit " + name);
+        }
         AccessRole role = new AccessRole(
                 role(),
                 Stream.concat(present.stream(), rules.stream()).distinct().toList());
@@ -96,6 +106,11 @@ record ServiceAccess(String name, List<AccessRule> rules, boolean adopts) {
             access.setRole(role);
         }
         new Admissions(access, messages).admit(List.of(new Admissions.Wanted(name, role())));
+        if (wasRevoked) {
+            messages.accept("warning: the access of " + name + " had been revoked, and each earlier certificate with"
+                    + " this name is valid again; if one of their keys has leaked, run 'muster access delete " + name
+                    + "' and admit another name");
+        }
         return new Result(
                 role,
                 lacksRules

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The tests share one registry, and each has names of its own. */
 final class AdmitCommandTest {
@@ -114,6 +116,18 @@ final class AdmitCommandTest {
         assertRefused(ExitCode.REFUSED, "shared", "principal carol has the role");
         assertRefused(ExitCode.REFUSED, "laptop", "identifies principal carol");
         assertRefused(ExitCode.REFUSED, "carol --no-adopt", "exists without the role service.carol");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"mail, delete mail", "print, revoke print print"})
+    void revokedAccessReturnsOnlyOnRequestAndWithAWarning(String name, String revocation) {
+        assertThat(admit(name + " --no-adopt").messages()).doesNotContain("revoked");
+        succeed(("access " + revocation).split(" "));
+
+        assertRefused(ExitCode.REFUSED, name + " --no-adopt", "the access of " + name + " was revoked");
+
+        assertThat(admit(name).messages()).contains("each earlier certificate with this name is valid again");
+        assertThat(admit(name + " --no-adopt").messages()).doesNotContain("revoked");
     }
 
     @Test
