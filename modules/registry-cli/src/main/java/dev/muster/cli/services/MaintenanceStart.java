@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.services;
 
+import com.google.common.net.HostAndPort;
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
@@ -115,6 +116,9 @@ final class MaintenanceStart {
         if (!options.aliases && !scope.host().isEmpty() && preview.isPresent()) {
             warnOfAliases(request);
             warnOfUnits(request);
+        }
+        if (request.exclusive() && !scope.host().isEmpty()) {
+            warnOfNodes(request);
         }
         if (instances == 0 && options.requireInstances) {
             warnOfNoInstance(scope);
@@ -262,6 +266,24 @@ final class MaintenanceStart {
                     .ifPresent(units -> units.missed(false).forEach(this::warn));
         } catch (MusterException e) {
             warn(UNKNOWN_UNITS + e.detail());
+        }
+    }
+
+    /** Playbooks rely on {@code --keep} and {@code --wait} to update hosts in parallel, but a node is no instance. */
+    private void warnOfNodes(MaintenanceRequest request) {
+        List<String> names =
+                names(request).stream().map(RunningMaintenance::comparable).toList();
+        try {
+            client.cluster().members().stream()
+                    .filter(member -> Stream.of(member.address(), member.raftAddress())
+                            .map(address -> HostAndPort.fromString(address).getHost())
+                            .map(RunningMaintenance::comparable)
+                            .anyMatch(names::contains))
+                    .forEach(member -> warn("this host runs node " + member.node()
+                            + ", which --keep and --wait do not count; reboot only one host with a node at a time,"
+                            + " and only while 'muster status' exits with 0"));
+        } catch (MusterException e) {
+            warn("it is not known whether this host runs a node: " + e.detail());
         }
     }
 

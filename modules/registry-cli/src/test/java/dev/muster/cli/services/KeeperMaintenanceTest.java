@@ -156,6 +156,20 @@ final class KeeperMaintenanceTest {
         assertThat(run.messages()).contains("not known whether units of a keeper");
     }
 
+    @Test
+    void keepWarnsThatItDoesNotCountTheNodeOfTheHost() {
+        new Keeper("web-1", "127.0.0.1").unit("a", "127.0.0.1");
+        new Keeper("web-2", "10.0.0.6").unit("b", "10.0.0.6");
+        new Keeper("web-3", "10.0.0.7").unit("c", "10.0.0.7");
+
+        Run withNode = run("maintenance start --host 127.0.0.1 --keep 1");
+        Run withoutNode = run("maintenance start --host 10.0.0.6 --keep 1");
+
+        assertThat(withNode.messages()).contains("this host runs node", "--keep and --wait do not count");
+        assertThat(withoutNode.messages()).isEmpty();
+        assertThat(serving()).containsExactly("c");
+    }
+
     private Run run(String line) {
         return shell.run(line.split(" "));
     }
