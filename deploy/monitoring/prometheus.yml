@@ -49,7 +49,8 @@ scrape_configs:
       - {target_label: job, replacement: muster-tls}
       - {target_label: page, replacement: services}
 
-  # Your services: instances with an endpoint named 'metrics'.
+  # Your services: instances with an endpoint named 'metrics'. For a cluster with TLS, write each entry as
+  # {url: 'https://10.0.1.1:7442/v1/prometheus/services', tls_config: *certificate}.
   - job_name: services
     http_sd_configs:
       - url: http://10.0.0.1:7442/v1/prometheus/services
