@@ -23,37 +23,6 @@ record Options(
         boolean dryRun,
         @Nullable Path charts,
         Path folder) {
-    private static final String USAGE = """
-            usage: compare.sh [--fleet] [--quick] [--smoke] [--warm-up S] [--rounds N] [--faults N] [--clients N]
-                              [--watch-rate N] [--only WORK] [--system NAME] [--previous] [--lost-host] [--no-build]
-                              [--dry-run]
-
-              --fleet        the workloads that fleets feel, on one cluster for each system, with a table of ratios
-              --quick        two rounds, at most 10 seconds of warm-up, and three workloads unless --only selects others:
-                             less than ten minutes
-              --smoke        one round, no warm-up, one second each: tests the benchmark, its figures mean nothing
-              --warm-up S    the most seconds of load before the measurement of each workload (60); a warm-up ends
-                             earlier when the JIT compilers take less than 5 % of the CPU time
-              --watch-rate N changes a second for the delay of watches at each node without a burst (20); 100 shortens
-                             that measurement from 50 to 10 seconds
-              --rounds N     alternating rounds (5)
-              --faults N     kills and pauses of the leader, over all rounds (20)
-              --clients N    clients that return (5000), that storm (10000), and that stay connected (20000)
-              --only WORK    only the workload with this name, or all whose names contain it; can be repeated
-              --system NAME  only this system; can be repeated
-              --previous     also the previous release of Muster, built from the git history or taken from BENCH_PREVIOUS
-              --lost-host    runs in a network namespace, and selects the two workloads with the loss of the leader's host
-                             unless --only selects others; needs root and nft
-              --no-build     uses the benchmark, the distributions and their AOT caches as they are
-              --dry-run      only prints how long the run would take
-              --works        prints the names of all workloads
-              --charts FILE  only draws the charts of this results file again
-
-            The same command continues an interrupted run. Run nothing else meanwhile. benchmarks/target/run gets the
-            results, charts, and profiles by thread. etcd and Consul have to be on the PATH;
-            PATH=$(benchmarks/newest-etcd.sh):$PATH adds etcd of Debian unstable.
-            """;
-
     private static final List<String> QUICK_WORKLOADS =
             List.of("register, 64 in flight", "register, 1024 in flight", "lookup of one, 64 in flight");
 
@@ -96,8 +65,8 @@ record Options(
                     System.exit(0);
                 }
                 default -> {
-                    System.err.print(USAGE);
-                    System.exit(word.equals("--help") ? 0 : 3);
+                    System.err.println(word + ": unknown option (--help lists the options)");
+                    System.exit(3);
                 }
             }
         }
