@@ -247,6 +247,22 @@ final class LauncherIT {
 
     @Tag("integration")
     @Test
+    void launcherWithoutItsPartsSaysWhatToDo() throws Exception {
+        Path copy = folder.resolve("partial/bin/muster");
+        Files.createDirectories(copy.getParent());
+        Files.copy(LAUNCHER, copy);
+
+        Result result = Script.run(folder, Map.of("JAVA_HOME", jdk("17").toString()), copy.toString(), "status");
+
+        assertThat(result.code()).isEqualTo(1);
+        assertThat(result.lines())
+                .singleElement()
+                .asString()
+                .contains("launcher/lock.sh is missing", "install Muster again");
+    }
+
+    @Tag("integration")
+    @Test
     void itEndsAsItsProgramEnds() throws Exception {
         Path jdk = jdk("17");
         Script.write(jdk.resolve("bin/java"), "#!/bin/sh\nexit 74\n");
