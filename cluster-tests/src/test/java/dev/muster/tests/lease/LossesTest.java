@@ -70,7 +70,7 @@ final class LossesTest {
 
     private static void commandsShowTheDeadHost(TestCluster cluster) {
         assertThat(run(cluster, "services ls").out()).hasLineCount(2);
-        assertThat(run(cluster, "services ls").err()).startsWith("1099 instances were lost");
+        assertThat(run(cluster, "services ls").err()).startsWith("at least 1099 instances were lost");
         assertThat(run(cluster, "services get s-1x").err()).contains("did you mean s-1 or s-10 or s-11?");
         assertThat(run(cluster, "services get s-10").err())
                 .contains("'muster explain s-10'")

@@ -42,14 +42,14 @@ final class FleetReports {
         }
     }
 
-    /** A plain list lacks the services that have lost all instances. It stays valid if the losses cannot be read. */
+    /** A plain list lacks the services that have lost all instances. It stays valid if the losses cannot be read. A node remembers a limited number of losses. */
     static void mentionLosses(Context context, MusterClient client, Consistency consistency) {
         try {
             int lost = client.fleet().countLosses(context.settings().namespace(), consistency);
             if (lost > 0) {
                 context.output()
                         .printMessage(
-                                lost + (lost == 1 ? " instance was" : " instances were")
+                                (lost == 1 ? "1 instance was" : "at least " + lost + " instances were")
                                         + " lost within a day; add --health to see where, also in services that have none left");
             }
         } catch (MusterException e) {
