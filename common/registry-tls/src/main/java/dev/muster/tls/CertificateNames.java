@@ -3,10 +3,10 @@ package dev.muster.tls;
 
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 
@@ -56,9 +56,9 @@ public final class CertificateNames {
 
     /** Returns the DNS names and IP addresses. */
     public static List<String> hosts(X509Certificate certificate) {
-        List<String> hosts = new ArrayList<>(names(certificate, DNS_NAME));
-        hosts.addAll(names(certificate, IP_ADDRESS));
-        return hosts;
+        return Stream.concat(names(certificate, DNS_NAME).stream(), names(certificate, IP_ADDRESS).stream())
+                .distinct()
+                .toList();
     }
 
     /** Returns the names of one type; none if the extension is missing or malformed. */

@@ -121,7 +121,7 @@ public final class MembersCommand {
             description = {
                 "For a node that does not start because its data is damaged. Run this on the host of the "
                         + "node, then start the node: it joins under a new storage id and catches up. Refused "
-                        + "unless a majority of the members serves without it.",
+                        + "unless a majority of the members serves without it, and while a process uses the directory.",
                 "Nothing is deleted. If the directory cannot be renamed, for example because it is a mount "
                         + "point, the node moves its content to the subdirectory 'quarantined' when it starts."
             })

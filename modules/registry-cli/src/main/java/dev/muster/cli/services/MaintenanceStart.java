@@ -303,7 +303,7 @@ final class MaintenanceStart {
                 warn("the host may have further names: " + unanswered(found));
             }
         } catch (MusterException e) {
-            warn("the host may have further names: " + e.detail());
+            warn("the host may have further names, because the search has failed: " + e.detail());
         }
     }
 

@@ -130,7 +130,7 @@ public final class Caller {
     private Rejection withUnknownCertificate(Rejection denied) {
         return Rejection.missingPermission(denied.error().getMessage().split(";", 2)[0]
                 + "; nothing was executed; the certificate " + certificate
-                + " is valid, but identifies no principal: ask an operator for"
+                + " is valid, but identifies no principal: unless its access was revoked, ask an operator for"
                 + " 'muster access grant PRINCIPAL ROLE' and 'muster access certificate PRINCIPAL " + certificate
                 + "'");
     }
