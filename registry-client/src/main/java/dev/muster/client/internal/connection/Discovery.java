@@ -8,7 +8,6 @@ import dev.muster.client.internal.routing.Times;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.Member;
 import dev.muster.v1.MembersRequest;
-import dev.muster.v1.StatusRequest;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -132,7 +131,7 @@ public final class Discovery {
             return;
         }
         Futures.whenDone(
-                calls.readNode(address, ClusterGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()),
+                calls.probeNode(address),
                 (status, failure) -> loop.execute(() -> {
                     pendingChecks.remove(address);
                     boolean answers = status != null && status.getStorageId().equals(member.getStorageId());

@@ -190,6 +190,17 @@ public final class UnaryCalls {
         return start(new Call<>(method, request, true, address, loop.nanoTime() + timeout.toNanos()));
     }
 
+    /**
+     * Asks a node for its status on behalf of no caller. A request timeout that is shorter than the TLS handshake of a busy
+     * node would abort each attempt, and the repeated handshakes would keep that node busy.
+     */
+    CompletableFuture<StatusResponse> probeNode(String address) {
+        long deadline =
+                loop.nanoTime() + Times.longer(timeout, Times.PROBE_TIMEOUT).toNanos();
+        return start(
+                new Call<>(ClusterGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), true, address, deadline));
+    }
+
     /** Writes to the node at this address, with one attempt. */
     public <Q, R> CompletableFuture<R> writeNode(String address, MethodDescriptor<Q, R> method, Q request) {
         return start(new Call<>(method, request, false, address, loop.nanoTime() + timeout.toNanos()));

@@ -17,13 +17,16 @@ import dev.muster.v1.Member;
 import dev.muster.v1.MembersResponse;
 import dev.muster.v1.ServerFrame;
 import dev.muster.v1.StatusResponse;
+import io.grpc.Context;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -115,6 +118,26 @@ class DiscoveryTest {
             stream.accept(stream.request(), 101);
 
             assertThat(write.join().position().revision()).isEqualTo(101);
+        }
+    }
+
+    @Test
+    void checkOfAMemberOutlastsAShortRequestTimeout() {
+        Duration timeout = Duration.ofMillis(500);
+        AtomicLong allowedMillis = new AtomicLong();
+        other.status = request -> {
+            allowedMillis.accumulateAndGet(
+                    Context.current().getDeadline().timeRemaining(TimeUnit.MILLISECONDS), Math::max);
+            return StatusResponse.newBuilder().setStorageId("disk-2").build();
+        };
+        try (TestClient impatient = TestClient.withTimeout(timeout, node)) {
+            impatient.startWrite("w");
+            FakeSession stream = node.nextSession();
+            stream.answerHello(11);
+            stream.accept(stream.request(), 100);
+            impatient.awaitNodes(List.of(node.address(), other.address()));
+
+            assertThat(allowedMillis).hasValueGreaterThan(timeout.toMillis());
         }
     }
 
