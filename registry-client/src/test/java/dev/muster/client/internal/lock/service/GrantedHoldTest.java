@@ -50,6 +50,7 @@ final class GrantedHoldTest extends ServiceFixture {
 
         done(lost);
         assertThat(lock.isHeld()).isFalse();
+        settle(0);
         muster.loop.advance(Duration.ofMinutes(1));
         assertThat(openCalls()).as("releases while the holder may work").isZero();
 
