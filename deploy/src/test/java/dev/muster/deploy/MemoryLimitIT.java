@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -29,8 +30,12 @@ final class MemoryLimitIT {
     @BeforeEach
     void install() throws IOException {
         Script.write(folder.resolve("bin/muster"), Files.readString(HOME.resolve("bin/muster")));
-        String sizing = Files.readString(HOME.resolve("bin/launcher/memory.sh"));
-        Script.write(folder.resolve("bin/launcher/memory.sh"), sizing.replace("/proc/self/", "./"));
+        try (Stream<Path> parts = Files.list(HOME.resolve("bin/launcher"))) {
+            for (Path part : parts.toList()) {
+                String text = Files.readString(part).replace("/proc/self/", "./");
+                Script.write(folder.resolve(HOME.relativize(part)), text);
+            }
+        }
         Files.createSymbolicLink(folder.resolve("lib"), HOME.resolve("lib"));
         Script.write(folder.resolve("jdk/bin/java"), """
                 #!/bin/sh
