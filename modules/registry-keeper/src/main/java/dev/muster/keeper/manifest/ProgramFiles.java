@@ -78,9 +78,9 @@ public final class ProgramFiles {
         }
     }
 
-    /** Empty if the path leads nowhere. {@code /dev/stdout} leads elsewhere for each process. */
+    /** Empty if the path leads nowhere. {@code /dev/stdout} leads elsewhere for each process, but {@code /dev/shm} has ordinary files. */
     private static Optional<String> stamp(Path path) {
-        if (path.startsWith("/dev") || path.startsWith("/proc")) {
+        if ((path.startsWith("/dev") && !path.startsWith("/dev/shm")) || path.startsWith("/proc")) {
             return Optional.empty();
         }
         try {
