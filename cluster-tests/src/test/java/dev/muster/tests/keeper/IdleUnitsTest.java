@@ -15,8 +15,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A keeper measures the memory of its units all the time, and tells the registry only of incidents. */
-@ClusterTest(embedded = true, nodes = 1)
+/**
+ * A keeper measures the memory of its units all the time, and tells the registry only of incidents. An embedded node would be
+ * shared with other classes, and write when the sessions of their keepers expire.
+ */
+@ClusterTest(nodes = 1)
 @Tag("system")
 final class IdleUnitsTest {
     @RegisterExtension
