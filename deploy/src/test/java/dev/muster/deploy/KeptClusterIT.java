@@ -93,8 +93,9 @@ final class KeptClusterIT {
 
     @Test
     void restoreDrillWorksWithTlsAndRestrictedAccess() throws Exception {
-        String advice = cluster("up", "--secure", "--base-port", Integer.toString(FreePorts.forNodes(3)))
-                .text();
+        int port = FreePorts.forNodes(3);
+        String advice =
+                cluster("up", "--secure", "--base-port", Integer.toString(port)).text();
         Map<String, String> variables = Pattern.compile("(MUSTER_\\w+)=(\\S+)")
                 .matcher(advice)
                 .results()
@@ -107,20 +108,25 @@ final class KeptClusterIT {
                 Path.of("muster").toAbsolutePath().toString(),
                 "drill",
                 "restore",
+                "--endpoints",
+                endpoints(port),
                 "-w",
                 "json");
 
-        assertThat(variables).containsKeys("MUSTER_ENDPOINTS", "MUSTER_CERT");
+        assertThat(variables).containsKeys("MUSTER_CACERT", "MUSTER_CERT", "MUSTER_KEY");
         assertThat(result.code()).as(result::text).isZero();
         assertThat(result.text()).contains("\"lost\": 0");
     }
 
+    private static String endpoints(int port) {
+        return "127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d".formatted(port, port + 10, port + 20);
+    }
+
     private Result muster(int port, Stream<String> arguments) throws IOException, InterruptedException {
-        String endpoints = "127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d".formatted(port, port + 10, port + 20);
         String[] command = Stream.of(
                         Stream.of(Path.of("muster").toAbsolutePath().toString()),
                         arguments,
-                        Stream.of("--endpoints", endpoints, "--write-out", "json"))
+                        Stream.of("--endpoints", endpoints(port), "--write-out", "json"))
                 .flatMap(words -> words)
                 .toArray(String[]::new);
         return Script.run(Duration.ofMinutes(5), folder, Map.of(), command);
