@@ -74,7 +74,8 @@ final class RollbackTest {
     void programThatWasOverwrittenPreventsTheRollback() throws Exception {
         define("v1");
         host.start();
-        awaitHistory("v1 current");
+        // The command shows the release in force before the keeper has recorded its files.
+        await().atMost(TestHost.TIMEOUT).until(() -> Files.exists(host.data().resolve("history/a.history")));
         Files.writeString(
                 host.manifests().resolve("v1"),
                 Files.readString(host.manifests().resolve("v1")) + "#\n");
