@@ -21,7 +21,7 @@
  *
  * <p>The budgets are for two virtual CPUs (Xeon, 2.0 GHz) and a filled Maven cache. The speed of that machine varies by
  * up to 45%, so the gate needs its margin. On a slow day, {@code ./mvnw verify} took 7 to 8.5 minutes from a clean
- * clone, the gate 42 to 46, and the release run of commit {@code 02123b12} 131, with one interruption.
+ * clone.
  *
  * <h2>Tests have fixed levels</h2>
  *
