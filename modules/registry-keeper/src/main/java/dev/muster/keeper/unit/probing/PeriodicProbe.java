@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -82,7 +83,10 @@ public final class PeriodicProbe {
                         },
                         loop)
                 .exceptionally(failure -> {
-                    LOG.error("cannot handle the result of a probe; please report this", failure);
+                    // The event loop of a closed keeper rejects the result.
+                    if (!(failure.getCause() instanceof RejectedExecutionException)) {
+                        LOG.error("cannot handle the result of a probe; please report this", failure);
+                    }
                     return null;
                 });
     }
