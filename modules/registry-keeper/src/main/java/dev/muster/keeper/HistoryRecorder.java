@@ -71,7 +71,16 @@ final class HistoryRecorder {
         if ((isDeployed || isNew)
                 && manifests.stream().allMatch(each -> each.source().text().equals(text))) {
             reported.put(name, text);
-            histories.served(manifests.get(0), isDeployed, now);
+            histories.served(manifests.get(0), filesAtLaunch(copies), isDeployed, now);
         }
+    }
+
+    private static Map<String, String> filesAtLaunch(List<Unit> copies) {
+        return copies.stream()
+                .filter(Unit::isReady)
+                .flatMap(unit -> unit.deployer().stream())
+                .findFirst()
+                .map(UnitDeployer::programFiles)
+                .orElse(Map.of());
     }
 }

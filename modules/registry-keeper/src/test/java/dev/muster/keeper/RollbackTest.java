@@ -71,14 +71,12 @@ final class RollbackTest {
     }
 
     @Test
-    void programThatWasOverwrittenPreventsTheRollback() throws Exception {
+    void programThatWasOverwrittenDuringItsStartPreventsTheRollback() throws Exception {
         define("v1");
+        Files.createFile(host.manifests().resolve("overwrite"));
         host.start();
-        // The command shows the release in force before the keeper has recorded its files.
+        // The command shows the release in force before its process is ready.
         await().atMost(TestHost.TIMEOUT).until(() -> Files.exists(host.data().resolve("history/a.history")));
-        Files.writeString(
-                host.manifests().resolve("v1"),
-                Files.readString(host.manifests().resolve("v1")) + "#\n");
         assertThat(host.rollOut("{'do': 'replace', 'unit': 'a'}")).isEmpty();
         long pid = host.pid("a");
 
@@ -146,6 +144,7 @@ final class RollbackTest {
                 echo $1 $(basename $0) >> journal
                 [ $1 = start ] || exit 0
                 [ $(basename $0) != bad ] || exit 3
+                [ ! -e overwrite ] || { rm overwrite; echo '#' >> $0; }
                 trap 'rm $2; exit' TERM
                 touch $2
                 sleep 1000 & wait""");

@@ -58,19 +58,20 @@ public final class Histories implements AutoCloseable {
     /**
      * All copies serve with this manifest.
      *
+     * @param atLaunch the stamps of the files with which a copy has started; empty if they are unknown
      * @param isDeployed whether a deployment has just started them. Otherwise they may run other files than the disk has now
      */
-    public void served(Manifest manifest, boolean isDeployed, Instant now) {
+    public void served(Manifest manifest, Map<String, String> atLaunch, boolean isDeployed, Instant now) {
         change(
                 manifest.name(),
                 history -> !isDeployed && history.hasServedLast(manifest)
                         ? history
-                        : history.served(release(history, manifest, now)));
+                        : history.served(release(history, manifest, atLaunch, now)));
     }
 
     public void failed(Manifest manifest, String reason, Instant now) {
         String cause = reason.substring(0, Math.min(reason.length(), MAX_CAUSE_CHARS));
-        change(manifest.name(), history -> history.failed(release(history, manifest, now), cause));
+        change(manifest.name(), history -> history.failed(release(history, manifest, Map.of(), now), cause));
     }
 
     /** A rollback begins. */
@@ -84,13 +85,13 @@ public final class Histories implements AutoCloseable {
     }
 
     /** A log that the arguments name appears after the first start, and makes no other release. */
-    private static Release release(History history, Manifest manifest, Instant now) {
+    private static Release release(History history, Manifest manifest, Map<String, String> atLaunch, Instant now) {
         return history.releases().stream()
                 .filter(known -> known.text().equals(manifest.source().text())
                         && ReleaseFiles.change(known).isEmpty())
                 .findFirst()
                 .map(known -> Release.of(manifest, known.files(), now))
-                .orElseGet(() -> Release.of(manifest, ReleaseFiles.of(manifest), now));
+                .orElseGet(() -> Release.of(manifest, ReleaseFiles.of(manifest, atLaunch), now));
     }
 
     private void change(String name, UnaryOperator<History> change) {

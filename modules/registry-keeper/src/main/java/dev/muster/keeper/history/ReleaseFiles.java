@@ -34,11 +34,13 @@ public final class ReleaseFiles {
 
     private ReleaseFiles() {}
 
-    static Map<String, String> of(Manifest manifest) {
+    /** {@code atLaunch} takes precedence, because a program may be overwritten while its process starts. */
+    static Map<String, String> of(Manifest manifest, Map<String, String> atLaunch) {
         if (manifest.release().isPresent()) {
             return Map.of(manifest.folder().toString(), tree(manifest.folder()));
         }
         Map<String, String> files = new TreeMap<>(ProgramFiles.stamps(manifest));
+        files.putAll(atLaunch);
         files.keySet().removeIf(SYSTEM.asMatchPredicate());
         return files;
     }

@@ -103,11 +103,11 @@ final class HistoryTest {
     void historyThatTheDiskRefusesStaysInMemoryAndADamagedOneBeginsAnew() throws IOException {
         Path directory = Files.createFile(folder.resolve("history"));
         try (Histories histories = new Histories(directory)) {
-            histories.served(manifest("a"), true, Instant.EPOCH);
+            histories.served(manifest("a"), Map.of(), true, Instant.EPOCH);
             assertThat(histories.read("orders").join().last()).isEqualTo("a");
 
             Files.delete(directory);
-            histories.served(manifest("b"), true, Instant.EPOCH);
+            histories.served(manifest("b"), Map.of(), true, Instant.EPOCH);
         }
         try (Histories next = new Histories(directory)) {
             assertThat(next.read("orders").join().releases()).hasSize(2);
@@ -118,7 +118,7 @@ final class HistoryTest {
 
     private static Release withFiles(String... lines) {
         Manifest manifest = ManifestParser.parse(lines);
-        return Release.of(manifest, ReleaseFiles.of(manifest), Instant.EPOCH);
+        return Release.of(manifest, ReleaseFiles.of(manifest, Map.of()), Instant.EPOCH);
     }
 
     private static Optional<String> previous(History history, String... inForce) {
