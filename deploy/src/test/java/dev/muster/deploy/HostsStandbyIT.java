@@ -100,7 +100,7 @@ final class HostsStandbyIT {
         first.powerOn();
         first.plugIn();
         awaitFirstSiteGivenUp();
-        shell(manual("Move back", 0));
+        moveBack();
         shell(manual("Prepare again", 0) + manual("Prepare", 0) + manual("Prepare again", 1));
         setStandby();
         loseFirstSiteAndTakeOver();
@@ -123,7 +123,7 @@ final class HostsStandbyIT {
         String recovered = on("alpha", manual("The first site returns", 0));
         claims.assertThat(recovered).contains("REVISION");
 
-        shell(manual("Move back", 0));
+        moveBack();
         shell(manual("Prepare again", 0) + manual("Prepare again", 1));
         setStandby();
 
@@ -188,6 +188,13 @@ final class HostsStandbyIT {
         shell("muster keys resume narrow --from " + (used + 1_000) + " --yes --timeout 30s");
         shell("muster keys allow-new --yes --timeout 30s");
         clients.awaitWork();
+    }
+
+    /** The timeout of a shell is meant for one command of hosts.sh, and this block has four. */
+    private void moveBack() throws Exception {
+        for (String commands : manual("Move back", 0).split("(?m)(?=^hosts\\.sh )", -1)) {
+            shell(commands);
+        }
     }
 
     /** The window: neither the first site nor the clients reach the successor. */
