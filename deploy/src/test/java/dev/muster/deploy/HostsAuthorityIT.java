@@ -74,7 +74,7 @@ final class HostsAuthorityIT {
         Files.move(tls(), folder.resolve("lost"));
         cluster.succeeds("renew", "--authority");
         cluster.succeeds("renew", "--drop-old");
-        assertThat(cluster.succeeds("up").lines()).singleElement().asString().contains("3 nodes serve");
+        cluster.upChangesNothing();
     }
 
     /** Ends hosts.sh when it has restarted a node. */

@@ -68,7 +68,7 @@ final class HostsReplacementIT {
             writes.areAllAt(next.endpoints());
             assertThat(writes.longestGap()).isLessThan(FAILOVER);
         }
-        assertThat(next.succeeds("up").lines()).singleElement().asString().contains("3 nodes serve");
+        next.upChangesNothing();
         assertThat(rack.on("alpha", "pgrep java").text()).isEmpty();
     }
 

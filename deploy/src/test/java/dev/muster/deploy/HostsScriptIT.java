@@ -82,7 +82,7 @@ final class HostsScriptIT {
     @Order(2)
     void upMakesAClusterAndChangesNothingTheSecondTime() throws Exception {
         assertThat(cluster.succeeds("up")).contains("wrote /etc/muster/muster.yaml", "3 nodes serve");
-        assertThat(cluster.succeeds("up").lines()).singleElement().asString().contains("3 nodes serve");
+        cluster.upChangesNothing();
         assertThat(cluster.succeeds("status")).contains("n1", "n2", "n3");
         await("the keepers have their role")
                 .atMost(RackCluster.SOON)

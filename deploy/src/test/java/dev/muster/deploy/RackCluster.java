@@ -117,6 +117,14 @@ final class RackCluster {
         return result.text();
     }
 
+    /** Each step prints a line, so only the closing advice and the result remain. */
+    void upChangesNothing() throws IOException, InterruptedException {
+        assertThat(succeeds("up").lines())
+                .satisfiesExactly(
+                        advice -> assertThat(advice).contains("For production", "hosts.sh setup"),
+                        result -> assertThat(result).contains("3 nodes serve"));
+    }
+
     /** The arguments of hosts.sh for a command with all hosts. */
     String[] words(String command, String... options) {
         return Stream.of(Stream.of(command), hosts().stream(), Stream.of(options))
