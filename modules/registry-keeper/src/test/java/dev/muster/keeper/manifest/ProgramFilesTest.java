@@ -2,6 +2,7 @@
 package dev.muster.keeper.manifest;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,6 +50,23 @@ final class ProgramFilesTest {
 
         assertThat(ProgramFiles.changes(stamps))
                 .containsExactly(current + " now leads to " + folder.toRealPath() + "/v2");
+    }
+
+    @Test
+    void filesInSharedMemoryCountButDevicesDoNot() throws IOException {
+        Path memory = Path.of("/dev/shm");
+        assumeTrue(Files.isWritable(memory), memory + " is not writable");
+        Path jar = Files.createTempFile(memory, "orders", ".jar");
+        try {
+            Map<String, String> stamps = stamps(folder, "-jar, " + jar + ", --log=/dev/stdout");
+            assertThat(stamps).doesNotContainKey("/dev/stdout");
+
+            Files.writeString(jar, "another version");
+
+            assertThat(ProgramFiles.changes(stamps)).containsExactly(jar + " has changed");
+        } finally {
+            Files.delete(jar);
+        }
     }
 
     private static Map<String, String> stamps(Path directory, String arguments) {
