@@ -42,6 +42,10 @@ final class HostsStandbyIT {
     private static final String NODE_LOG = "/var/lib/muster-keeper/logs/registry-node.log";
     private static final Duration LISTED_AGAIN = Duration.ofSeconds(30);
 
+    /** The daily backups of {@code hosts.sh setup} from before a takeover are never deleted. */
+    private static final String OLD_DAILY_BACKUPS =
+            "warning: backup in \\w+:/var/backups/muster: \\d+ backups? of another cluster or epoch .*";
+
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
 
@@ -102,7 +106,7 @@ final class HostsStandbyIT {
         awaitFirstSiteGivenUp();
         moveBack();
         shell(manual("Prepare again", 0) + manual("Prepare", 0) + manual("Prepare again", 1));
-        setStandby();
+        setStandby(OLD_DAILY_BACKUPS);
         loseFirstSiteAndTakeOver();
 
         claims.assertThat(on("zeta", "cat /etc/muster/layout")).contains("separate");
@@ -158,10 +162,14 @@ final class HostsStandbyIT {
         setStandby();
     }
 
-    private void setStandby() throws Exception {
-        claims.assertThat(shell(manual("Prepare", 2)))
-                .contains("backup in delta:/backups/muster: revision")
-                .doesNotContain("warning");
+    private void setStandby(String... expectedWarnings) throws Exception {
+        String printed = shell(manual("Prepare", 2));
+        claims.assertThat(printed).contains("backup in delta:/backups/muster: revision");
+        List<String> warnings = printed.lines()
+                .filter(line -> line.contains("warning"))
+                .filter(line -> Stream.of(expectedWarnings).noneMatch(line::matches))
+                .toList();
+        claims.assertThat(warnings).as("unexpected warnings").isEmpty();
         for (String host : List.of("alpha", "delta")) {
             Result doctor = rack.on(host, MUSTER + "doctor");
             claims.assertThat(doctor.code())
