@@ -23,7 +23,7 @@ usage: compare.sh [--fleet] [--quick] [--smoke] [--warm-up S] [--rounds N] [--fa
   --smoke        one round, no warm-up, one second each: tests the benchmark, its figures mean nothing
   --warm-up S    the most seconds of load before the measurement of each workload (60); a warm-up ends
                  earlier when the JIT compilers take less than 5 % of the CPU time
-  --watch-rate N changes a second for the delay of watches at each node without a burst (20); 100 shortens
+  --watch-rate N changes a second for the watch latency at each node without a burst (20); 100 shortens
                  that measurement from 50 to 10 seconds
   --rounds N     alternating rounds (5)
   --faults N     kills and pauses of the leader, over all rounds (20)
