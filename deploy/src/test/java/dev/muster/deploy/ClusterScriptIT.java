@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.muster.support.Child.Result;
+import dev.muster.support.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,14 +24,17 @@ import org.junit.jupiter.api.io.TempDir;
 /** cluster.sh over a launcher whose servers only sleep, and whose second node leads, which the first one does not know yet. */
 @EnabledOnOs(OS.LINUX)
 final class ClusterScriptIT {
+    /** Replaces the default port, which the cluster of the quick start may use. */
+    private static final int PORT = FreePorts.forNodes(3);
+
     private static final String LAUNCHER = """
             #!/bin/bash
             case $1 in
               server | checker) exec sleep 600 ;;
               tls) mkdir -p "$4"; touch "$4/ca.pem" ;;
               access) echo "${*:2:3}" >>"$0.access" ;;
-              status) printf 'n%d\\t127.0.0.1:%d\\t%s\\t%d\\tn2\\tyes\\n' 1 7440 leader 2 2 7450 leader 3 ;
-                      printf '\\t127.0.0.1:7460\\tunreachable\\t\\n' ;;
+              status) printf 'n%d\\t127.0.0.1:%d\\t%s\\t%d\\tn2\\tyes\\n' 1 $PORT leader 2 2 $((PORT + 10)) leader 3 ;
+                      printf '\\t127.0.0.1:%d\\tunreachable\\t\\n' $((PORT + 20)) ;;
             esac
             """;
 
@@ -39,7 +43,8 @@ final class ClusterScriptIT {
 
     @BeforeEach
     void install() throws IOException {
-        Files.copy(Path.of("cluster.sh"), folder.resolve("cluster.sh"));
+        String script = Files.readString(Path.of("cluster.sh"));
+        Script.write(folder.resolve("cluster.sh"), script.replace("${base_port:-7440}", "${base_port:-" + PORT + "}"));
         Script.write(folder.resolve("muster"), LAUNCHER);
     }
 
@@ -51,17 +56,20 @@ final class ClusterScriptIT {
 
     @Test
     void upStartsEachNodeOnceHoweverOftenItIsCalled() throws Exception {
-        assertThat(cluster("up").text()).contains("3 nodes serve at 127.0.0.1:7440,127.0.0.1:7450,127.0.0.1:7460");
+        assertThat(cluster("up").text())
+                .contains("3 nodes serve at 127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d"
+                        .formatted(PORT, PORT + 10, PORT + 20));
         List<Long> first = pids();
         assertThat(cluster("up").code()).isZero();
 
         assertThat(pids()).isEqualTo(first).doesNotHaveDuplicates();
-        assertThat(folder.resolve("target/cluster/n2/muster.yaml")).hasContent("""
+        assertThat(folder.resolve("target/cluster/n2/muster.yaml"))
+                .hasContent("""
                         node: n2
                         data: "%s/target/cluster/n2/data"
                         preset: local
-                        peers: n1=127.0.0.1:7440,n2=127.0.0.1:7450,n3=127.0.0.1:7460
-                        """.formatted(folder.toRealPath()));
+                        peers: n1=127.0.0.1:%d,n2=127.0.0.1:%d,n3=127.0.0.1:%d
+                        """.formatted(folder.toRealPath(), PORT, PORT + 10, PORT + 20));
         assertThat(cluster("leader").lines()).containsExactly("2");
     }
 
@@ -88,7 +96,7 @@ final class ClusterScriptIT {
         assertThat(cluster("up").text()).contains("MUSTER_CERT=");
         assertThat(Files.readAllLines(folder.resolve("muster.access")))
                 .containsExactly("grant local-keeper keeper", "certificate local-keeper local-keeper");
-        assertThat(cluster("up", "--kept").text()).contains("from port 7440, secure; take another --dir");
+        assertThat(cluster("up", "--kept").text()).contains("from port " + PORT + ", secure; take another --dir");
     }
 
     @Test
@@ -198,13 +206,15 @@ final class ClusterScriptIT {
     void twoClustersLiveSideBySide() throws Exception {
         up();
         String other = folder.resolve("other").toString();
-        assertThat(cluster("up", "--dir", other, "--base-port", "8440", "--nodes", "5")
+        String otherPort = Integer.toString(FreePorts.forNodes(5));
+        assertThat(cluster("up", "--dir", other, "--base-port", otherPort, "--nodes", "5")
                         .text())
-                .contains("5 nodes serve at 127.0.0.1:8440,");
+                .contains("5 nodes serve at 127.0.0.1:" + otherPort + ",");
 
         assertThat(cluster("down", "--dir", other).code()).isZero();
         assertThat(Stream.of(1, 2, 3)).allMatch(this::runs);
-        assertThat(cluster("up", "--base-port", "8440").text()).contains("holds a cluster of 3 nodes from port 7440");
+        assertThat(cluster("up", "--base-port", otherPort).text())
+                .contains("holds a cluster of 3 nodes from port " + PORT);
     }
 
     @Test
@@ -225,7 +235,7 @@ final class ClusterScriptIT {
     private Result cluster(String... arguments) throws IOException, InterruptedException {
         String[] command = Stream.concat(Stream.of(folder.resolve("cluster.sh").toString()), Stream.of(arguments))
                 .toArray(String[]::new);
-        return Script.run(folder, Map.of(), command);
+        return Script.run(folder, Map.of("PORT", Integer.toString(PORT)), command);
     }
 
     private List<Long> pids() {
