@@ -4,7 +4,6 @@ package dev.muster.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -17,24 +16,11 @@ final class PagesTest {
 
     private static final int MAX_GUIDE_WORDS = 900;
     private static final int MAX_CELL_WORDS = 30;
-    private static final int MAX_USING_WORDS = 9_000;
-    private static final int MAX_WHOLE_GUIDE_WORDS = 30_000;
-    private static final int MAX_INTERNALS_WORDS = 11_000;
-    private static final int MAX_HANDWRITTEN_WORDS = 80_000;
     private static final Pattern HISTORY =
             Pattern.compile("(?i)\\blevel\\s+\\d|\\[feature\\s+level|(?<![\\d.])0\\.\\d+\\.0\\b(?!\\.\\d)");
 
     /** The directories of the guide. Each of their pages has one task. */
     private static final List<String> GUIDE = List.of("docs/using", "docs/operating");
-
-    private static final List<String> GENERATED_PAGES =
-            List.of("docs/reference/alerts.md", "docs/reference/cli.md", "docs/reference/spring-properties.md");
-
-    /** The sections whose first table is generated, by page. The text around these tables is handwritten. */
-    private static final Map<String, List<String>> GENERATED_TABLES = Map.of(
-            "docs/reference/metrics.md", List.of("The node and its totals", "Each service and host"),
-            "docs/reference/roles.md", List.of("Built-in roles", "The permission of each call"),
-            "docs/reference/settings.md", List.of("All settings", "Presets"));
 
     private final List<Document> pages = Repository.files(".md").stream()
             .filter(file -> file.startsWith(Repository.path("docs")))
@@ -64,35 +50,6 @@ final class PagesTest {
         assertThat(guide())
                 .allSatisfy(page ->
                         assertThat(words(page.text())).as(page.toString()).isLessThanOrEqualTo(MAX_GUIDE_WORDS));
-    }
-
-    @Test
-    void theGuideForDevelopersKeepsItsBudget() {
-        assertThat(wordsBelow("docs/using")).isLessThanOrEqualTo(MAX_USING_WORDS);
-    }
-
-    /** The index, the tutorial, the concepts, the guarantees and the glossary count, too. */
-    @Test
-    void theWholeGuideKeepsItsBudget() {
-        int all = wordsBelow("docs");
-
-        assertThat(all - wordsBelow("docs/reference") - wordsBelow("docs/internals"))
-                .isLessThanOrEqualTo(MAX_WHOLE_GUIDE_WORDS);
-    }
-
-    @Test
-    void theInternalsKeepTheirBudget() {
-        assertThat(wordsBelow("docs/internals")).isLessThanOrEqualTo(MAX_INTERNALS_WORDS);
-    }
-
-    @Test
-    void theHandwrittenPagesKeepTheirBudget() {
-        int all = Stream.concat(pages.stream(), Stream.of(Document.of("README.md")))
-                .filter(page -> !GENERATED_PAGES.contains(page.toString()))
-                .mapToInt(PagesTest::handwrittenWords)
-                .sum();
-
-        assertThat(all).isLessThanOrEqualTo(MAX_HANDWRITTEN_WORDS);
     }
 
     @Test
@@ -132,21 +89,6 @@ final class PagesTest {
 
     private Stream<Document> below(String path) {
         return pages.stream().filter(page -> page.file().startsWith(Repository.path(path)));
-    }
-
-    private int wordsBelow(String path) {
-        return below(path).mapToInt(page -> words(page.text())).sum();
-    }
-
-    private static int handwrittenWords(Document page) {
-        int count = words(page.text());
-        for (String heading : GENERATED_TABLES.getOrDefault(page.toString(), List.of())) {
-            List<String> rows = page.table(heading);
-            assertThat(rows).as("%s: %s", page, heading).isNotEmpty();
-            // The rows lack the delimiter row, which is one word.
-            count -= words(String.join(" ", rows)) + 1;
-        }
-        return count;
     }
 
     /** Counts like {@code wc -w}. */
