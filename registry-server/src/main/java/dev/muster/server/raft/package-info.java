@@ -44,6 +44,8 @@
  *       another thread. Test: {@code GroupAdminTest#whoGivesAnOrderDoesNotWaitUntilRatisTakesIt}.
  *   <li>Ratis reports a failed transfer while it holds a lock. Workaround: {@code GroupAdmin} retries on another
  *       thread. Test: {@code GroupAdminTest#nextIsTriedOnAnotherThreadThanTheOneThatTellsOfTheFailure}.
+ *   <li>Ratis refuses all writes until the next election if a transfer fails at once. Workaround: {@code PendingTransfer},
+ *       by reflection. Test: {@code FailedTransferTest#writesGoOnAfterATransferWhoseConnectionIsRefusedAtOnce}.
  *   <li>Ratis refuses a transfer before the first commit of a leader. Workaround: {@code DamagedCopies} repeats it.
  *       Test: {@code DamagedCopiesTest#refusedTransferIsRepeatedForOneElectionTimeout}.
  *   <li>Ratis needs the state PAUSED to install a snapshot, but does not set it. Workaround:

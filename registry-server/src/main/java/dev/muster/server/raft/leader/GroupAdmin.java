@@ -195,7 +195,9 @@ public final class GroupAdmin {
                 callIds.incrementAndGet(),
                 target,
                 timeoutMillis);
-        return sendAsync(() -> server.transferLeadershipAsync(request)).thenAccept(GroupAdmin::requireSuccess);
+        return sendAsync(() -> server.transferLeadershipAsync(request))
+                .whenComplete((reply, failure) -> PendingTransfer.clear(division, request))
+                .thenAccept(GroupAdmin::requireSuccess);
     }
 
     private static void requireSuccess(RaftClientReply reply) {
