@@ -50,6 +50,16 @@ public interface ClusterAdmin {
         return Optional.empty();
     }
 
+    /** Like {@link #backupNeed()}, but also for changes of access. */
+    default Optional<BackupNeeds> backupNeeds() {
+        return backupNeed().map(need -> new BackupNeeds(need, Optional.empty()));
+    }
+
+    /** Like {@link #backupNeeds()}, but asks the node at one endpoint, {@code host:port}. */
+    default Optional<BackupNeeds> backupNeeds(String endpoint) {
+        return backupNeed(endpoint).map(need -> new BackupNeeds(need, Optional.empty()));
+    }
+
     /** Returns the members of the cluster, as known to any one node. */
     List<Member> members();
 

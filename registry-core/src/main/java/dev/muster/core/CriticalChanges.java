@@ -4,6 +4,7 @@ package dev.muster.core;
 import dev.muster.core.event.EventRecord;
 import dev.muster.core.event.EventRing;
 import dev.muster.core.hash.Fingerprint;
+import dev.muster.v1.AccessBackupNeed;
 import dev.muster.v1.BackupNeed;
 import dev.muster.v1.EventType;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The events show each such change, but a busy cluster forgets them within minutes. The fingerprint is never forgotten, and
  * differs after each change whose loss repeats numbers. The fingerprint misses an advance that lifts no ceiling: a restore then
  * continues above the advance, uses another epoch field, or closes the keyspace.
+ *
+ * <p>A restore also undoes each change of access. These have a need of their own, because programs of release 0.7.0 explain the other
+ * one with keyspaces. It needs no events: the fingerprint of the access rules covers all of them.
  */
 public final class CriticalChanges {
     private CriticalChanges() {}
@@ -36,12 +40,20 @@ public final class CriticalChanges {
                 .setFingerprint(fingerprint(state))
                 .setChanged(lastChange != null || !state.keyspaces().isEmpty())
                 .setNewKeyspacesClosed(state.keyspaces().closesNewOnes())
+                .setAccess(AccessBackupNeed.newBuilder()
+                        .setRevision(state.revision())
+                        .setFingerprint(accessFingerprint(state)))
                 .build();
     }
 
     /** Programs of different releases compare the result, so its computation must not change. */
     public static long fingerprint(RegistryState state) {
         return Fingerprint.mix(state.featureLevel(), state.keyspaces().definitions(state.epochId()));
+    }
+
+    /** Programs of different releases compare the result. It is a part of the state hash, so it cannot change either. */
+    public static long accessFingerprint(RegistryState state) {
+        return state.access().fingerprint();
     }
 
     private static long revision(@Nullable EventRecord event, long without) {

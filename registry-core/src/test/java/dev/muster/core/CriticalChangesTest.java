@@ -71,7 +71,39 @@ final class CriticalChangesTest {
 
         accept("next wide 5", "register web/a");
 
-        assertThat(CriticalChanges.need(state)).isEqualTo(before);
+        BackupNeed need = CriticalChanges.need(state);
+        assertThat(withoutAccess(need)).isEqualTo(withoutAccess(before));
+        assertThat(need.getAccess().getFingerprint())
+                .isEqualTo(before.getAccess().getFingerprint());
+    }
+
+    /** Programs of release 0.7.0 explain the other fields with keyspaces. */
+    @Test
+    void aChangeOfAccessShowsOnlyInItsOwnNeed() {
+        for (String change : List.of(
+                "role payments read:*/*",
+                "role payments register:default/pay*",
+                "principal api payments",
+                "principal api reader")) {
+            BackupNeed before = CriticalChanges.need(state);
+
+            accept(change);
+
+            BackupNeed need = CriticalChanges.need(state);
+            assertThat(need.getAccess().getRevision())
+                    .as(change)
+                    .isGreaterThan(before.getAccess().getRevision());
+            assertThat(need.getAccess().getFingerprint())
+                    .as(change)
+                    .isNotEqualTo(before.getAccess().getFingerprint());
+            assertThat(withoutAccess(need)).as(change).isEqualTo(withoutAccess(before));
+            accept(change);
+            assertThat(CriticalChanges.need(state)).as("repeated: " + change).isEqualTo(need);
+        }
+    }
+
+    private static BackupNeed withoutAccess(BackupNeed need) {
+        return need.toBuilder().clearAccess().build();
     }
 
     @Test

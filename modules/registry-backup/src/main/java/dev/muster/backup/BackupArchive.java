@@ -96,6 +96,15 @@ public final class BackupArchive {
                     .map(Whole::entry)
                     .toList();
         }
+
+        /** Returns the contents without a backup, which {@link BackupArchive#keep} then neither counts nor deletes. */
+        public Contents without(Entry entry) {
+            return new Contents(
+                    whole.stream()
+                            .filter(backup -> !backup.entry().equals(entry))
+                            .toList(),
+                    problems);
+        }
     }
 
     /** Writes a backup. */

@@ -35,6 +35,7 @@ import java.util.Map;
  * @param lastEvent the sequence of the newest event
  * @param stateHash the state hash at that revision
  * @param fingerprint the fingerprint of {@link CriticalChanges}
+ * @param accessFingerprint its fingerprint of roles, principals and credentials
  * @param bytes the size of the backup in bytes
  */
 public record BackupSummary(
@@ -56,6 +57,7 @@ public record BackupSummary(
         long lastEvent,
         long stateHash,
         long fingerprint,
+        long accessFingerprint,
         long bytes) {
 
     public BackupSummary {
@@ -114,6 +116,7 @@ public record BackupSummary(
                 state.events().lastSequence(),
                 state.stateHash(),
                 CriticalChanges.fingerprint(state),
+                CriticalChanges.accessFingerprint(state),
                 bytes);
     }
 }

@@ -2,6 +2,7 @@
 package dev.muster.cli;
 
 import dev.muster.client.BackupNeed;
+import dev.muster.client.BackupNeeds;
 import dev.muster.client.ClusterAdmin;
 import dev.muster.client.JoinStep;
 import dev.muster.client.Member;
@@ -219,6 +220,16 @@ public final class FakeCluster implements ClusterAdmin {
     @Override
     public Optional<BackupNeed> backupNeed(String endpoint) {
         return backupNeed();
+    }
+
+    @Override
+    public Optional<BackupNeeds> backupNeeds() {
+        return backupNeed().map(need -> new BackupNeeds(need, Optional.of(new BackupNeeds.Access(0, 0))));
+    }
+
+    @Override
+    public Optional<BackupNeeds> backupNeeds(String endpoint) {
+        return backupNeeds();
     }
 
     @Override

@@ -8,7 +8,8 @@
  *
  * <p>{@code CriticalChanges} derives what a backup has to contain: a revision from the events, and a fingerprint from
  * the state, because a busy cluster forgets events. {@code Cluster/Status} tells both on request, without names,
- * because the roles {@code backup} and {@code keeper} may not list keyspaces.
+ * because the roles {@code backup} and {@code keeper} may not list keyspaces. For changes of access it tells a further
+ * fingerprint.
  */
 @NullMarked
 package dev.muster.server.backup;

@@ -22,6 +22,11 @@ public final class BackupNames {
      * 0.6.0 do not write it, and save no backup after a change.
      */
     public static final String FINGERPRINT = "fingerprint";
+    /**
+     * The fingerprint of roles, principals and credentials in that backup, in hexadecimal digits. Releases up to 0.7.0 do not write it,
+     * and save no backup after a change of access.
+     */
+    public static final String ACCESS = "access";
     /** The number of regular backups of other epochs in the folder; absent if there are none. */
     public static final String FOREIGN = "foreign";
     /** Why the last regular backup failed. */

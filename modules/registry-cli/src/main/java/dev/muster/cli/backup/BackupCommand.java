@@ -78,7 +78,7 @@ public final class BackupCommand {
             description = {
                 "Restores each new backup on trial, reads all kept backups again, and deletes the oldest when there are more "
                         + "than --keep. After a start, the first backup is saved when the newest one is older than --every.",
-                "Within a minute of a change of keyspaces or of the feature level, it saves an additional backup. It keeps the "
+                "Within a minute of a change of access, of keyspaces or of the feature level, it saves an additional backup. It keeps the "
                         + "last three of those, which neither count for --keep nor shift the schedule.",
                 "Backups of another cluster, or from before a restore, do not count and are never deleted.",
                 "After a failure it tries again within ten minutes, and deletes no scheduled backup until a round succeeds. 'muster "

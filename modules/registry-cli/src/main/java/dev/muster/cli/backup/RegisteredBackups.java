@@ -86,6 +86,7 @@ public final class RegisteredBackups {
         metadata.remove(BackupNames.LAST_GOOD);
         metadata.remove(BackupNames.REVISION);
         metadata.remove(BackupNames.FINGERPRINT);
+        metadata.remove(BackupNames.ACCESS);
         return instance.metadata(metadata);
     }
 

@@ -11,12 +11,15 @@ import dev.muster.cli.Shell;
 import dev.muster.cli.Shell.Run;
 import dev.muster.cli.TestRegistry;
 import dev.muster.client.AccessAdmin;
+import dev.muster.client.Key;
 import dev.muster.client.KeyspaceSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class BackupsAfterChangesTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final String WARNING = "the last change of keyspaces";
+    private static final String ACCESS_WARNING = "the last change of access";
 
     @RegisterExtension
     private final TestRegistry registry = TestRegistry.own();
@@ -132,6 +136,103 @@ final class BackupsAfterChangesTest {
                 .endsWith(".after-change.backup")
                 .doesNotContain("muster-2020");
         assertThat(entries(Kind.AFTER_CHANGE)).hasSize(3);
+    }
+
+    @Test
+    @Tag("integration")
+    void aChangeOfAccessIsSavedAndEndsItsWarning() throws IOException {
+        AccessAdmin access = registry.client.access();
+        access.setPrincipal("alice", List.of("operator"));
+        start("", folder);
+        awaitStatus("last good one");
+        stopAll();
+
+        access.setPrincipal("alice", List.of("operator"));
+        assertThat(operator.run("status").messages()).as("no change").doesNotContain(ACCESS_WARNING);
+        access.deletePrincipal("alice");
+        Run status = operator.run("status");
+        assertThat(status.exitCode()).isZero();
+        assertThat(status.messages())
+                .contains(folder + " contains " + ACCESS_WARNING)
+                .doesNotContain(WARNING);
+
+        start("", folder);
+
+        await().atMost(MINUTE).until(() -> !operator.run("status").messages().contains(ACCESS_WARNING));
+        assertThat(entries(Kind.AFTER_CHANGE)).hasSize(1);
+    }
+
+    @Test
+    @Tag("integration")
+    void aRunningProgramDelaysNoBackupAndGetsItAfterwards() throws IOException {
+        start("", folder, "--then", slowProgram().toString());
+        await().atMost(MINUTE).until(() -> Files.exists(root.resolve("started")));
+
+        registry.client.keyspaces().advance("invoice", Key.of(5_000_000_000L));
+
+        await().atMost(MINUTE).until(() -> entries(Kind.AFTER_CHANGE).size() == 1);
+        await().atMost(MINUTE).until(() -> !operator.run("status").messages().contains(WARNING));
+        Files.createFile(root.resolve("go"));
+        awaitCopies(new BackupArchive(folder).entries());
+    }
+
+    /** While the program copies a backup after a change, four newer ones appear. The test adds three, to save 90 s. */
+    @Test
+    @Tag("integration")
+    void theBackupThatTheProgramCopiesIsNotDeleted() throws IOException {
+        Instant now = Instant.now();
+        Path scheduled = saveAt(now.minusSeconds(3600), "");
+        registry.client.access().setPrincipal("alice", List.of("reader"));
+        Path copying = saveAt(now.minusSeconds(1800), ".after-change");
+        Files.createFile(root.resolve("go-" + scheduled.getFileName()));
+        start("", folder, "--then", slowProgram().toString());
+        await().atMost(MINUTE).until(() -> lines("started").contains(copying.toString()));
+        Path superseded = saveAt(now.minusSeconds(900), ".after-change");
+        saveAt(now.minusSeconds(800), ".after-change");
+        saveAt(now.minusSeconds(700), ".after-change");
+
+        registry.client.access().deletePrincipal("alice");
+
+        await().atMost(MINUTE).until(() -> Files.notExists(superseded));
+        assertThat(copying).exists();
+        Files.createFile(root.resolve("go"));
+        await().atMost(MINUTE).until(() -> Files.notExists(copying));
+        List<Entry> kept = entries(Kind.AFTER_CHANGE);
+        assertThat(kept).hasSize(3);
+        await().atMost(MINUTE)
+                .untilAsserted(() -> assertThat(lines("copied"))
+                        .startsWith(scheduled.toString(), copying.toString())
+                        .endsWith(kept.get(2).file().toString()));
+    }
+
+    /** Notes its backup in "started", waits for the file "go" or "go-BACKUP", and notes the backup in "copied" if it still exists. */
+    private Path slowProgram() throws IOException {
+        Path program = Files.writeString(root.resolve("program"), """
+                #!/bin/sh
+                cd '%s'
+                echo "$1" >>started
+                until [ -e go ] || [ -e "go-${1##*/}" ]; do sleep 0.1; done
+                [ -e "$1" ] && echo "$1" >>copied
+                """.formatted(root));
+        return Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
+    }
+
+    private void awaitCopies(List<Entry> backups) {
+        await().atMost(MINUTE)
+                .untilAsserted(() -> assertThat(lines("copied"))
+                        .map(Path::of)
+                        .isEqualTo(backups.stream().map(Entry::file).toList()));
+    }
+
+    private List<String> lines(String name) throws IOException {
+        return Files.exists(root.resolve(name)) ? Files.readAllLines(root.resolve(name)) : List.of();
+    }
+
+    private Path saveAt(Instant time, String suffix) {
+        String name = time.truncatedTo(ChronoUnit.SECONDS).toString().replace(":", "");
+        Path file = folder.resolve("muster-" + name + suffix + ".backup");
+        assertThat(operator.run("backup", "save", file.toString()).exitCode()).isZero();
+        return file;
     }
 
     private void start(String token, Path target, String... options) {

@@ -4,9 +4,11 @@ package dev.muster.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.client.BackupNeed;
+import dev.muster.client.BackupNeeds;
 import dev.muster.client.Position;
 import dev.muster.client.ServiceInstance;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class MissingChangesTest {
@@ -14,6 +16,8 @@ final class MissingChangesTest {
     private static final List<BackupNeed> CHANGED = List.of(need(true, true, 0));
     /** The events begin at revision 50, and show no change. */
     private static final List<BackupNeed> BUSY = List.of(need(false, true, 0));
+
+    private static final BackupNeeds OLD_NODE = new BackupNeeds(CHANGED.get(0), Optional.empty());
 
     @Test
     void eachFolderThatLacksTheChangeIsNamedOnce() {
@@ -76,6 +80,42 @@ final class MissingChangesTest {
                 .singleElement()
                 .asString()
                 .contains("unknown", "older than 0.7.0");
+    }
+
+    @Test
+    void accessIsJudgedByItsFingerprintAtTheNewestNodeThatTellsIt() {
+        List<BackupNeeds> nodes = List.of(access(60, 0xa), OLD_NODE, access(80, 0xb));
+        List<ServiceInstance> folders = List.of(
+                regular("a", "alpha", 70, "f").metadata("access", "a"),
+                regular("b", "beta", 75, "f").metadata("access", "b"),
+                regular("c", "gamma", 81, "f").metadata("access", "c"),
+                regular("d", "delta", 0, ""));
+
+        assertThat(MissingChanges.ofAccess(nodes, folders))
+                .singleElement()
+                .asString()
+                .startsWith("no backup in alpha:/backups contains the last change of access");
+        assertThat(MissingChanges.ofAccess(nodes, List.of(folder("f", "delta", 49))))
+                .as("no regular backups")
+                .isEmpty();
+    }
+
+    @Test
+    void nodesAndProgramsThatIgnoreAccessAreNamed() {
+        ServiceInstance oldProgram = regular("a", "alpha", 50, "f");
+
+        assertThat(MissingChanges.ofAccess(List.of(access(80, 0xb)), List.of(oldProgram)))
+                .singleElement()
+                .asString()
+                .contains("may lack", "'muster backup run' is older than 0.8.0");
+        assertThat(MissingChanges.ofAccess(List.of(OLD_NODE), List.of(oldProgram.metadata("access", "a"))))
+                .singleElement()
+                .asString()
+                .contains("unknown", "nodes are older than 0.8.0");
+    }
+
+    private static BackupNeeds access(long revision, long fingerprint) {
+        return new BackupNeeds(CHANGED.get(0), Optional.of(new BackupNeeds.Access(revision, fingerprint)));
     }
 
     private static BackupNeed need(boolean exact, boolean changed, long sent) {

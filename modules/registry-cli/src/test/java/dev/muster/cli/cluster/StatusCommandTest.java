@@ -148,7 +148,8 @@ final class StatusCommandTest {
         threeNodes();
         ServiceInstance folder = ServiceInstance.of(InstanceKey.of("muster", "backup", "vault-1"))
                 .endpoint("file", "vault", 1)
-                .metadata(Map.of("host", "vault", "folder", "/b", "revision", "810", "interval", "PT24H"));
+                .metadata(Map.of("host", "vault", "folder", "/b", "revision", "810", "interval", "PT24H"))
+                .metadata("access", "0");
         String lastGood = Instant.now().minus(Duration.ofMinutes(200)).toString();
         ServiceInstance good = folder.metadata("last-good", lastGood);
         shell.muster.lookup = new LookupResult(

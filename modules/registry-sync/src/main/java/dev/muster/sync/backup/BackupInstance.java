@@ -59,7 +59,8 @@ final class BackupInstance {
                         backups.scheduled().entry().time().toString())
                 .metadata(BackupNames.EPOCH, Long.toHexString(newest.epochId()))
                 .metadata(BackupNames.REVISION, Long.toUnsignedString(newest.revision()))
-                .metadata(BackupNames.FINGERPRINT, Long.toHexString(newest.fingerprint()));
+                .metadata(BackupNames.FINGERPRINT, Long.toHexString(newest.fingerprint()))
+                .metadata(BackupNames.ACCESS, Long.toHexString(newest.accessFingerprint()));
     }
 
     /** Uses only characters that are valid at each feature level. */

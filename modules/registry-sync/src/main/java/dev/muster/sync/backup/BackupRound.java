@@ -6,29 +6,32 @@ import dev.muster.backup.BackupArchive.Contents;
 import dev.muster.backup.BackupArchive.Entry;
 import dev.muster.backup.BackupArchive.Kind;
 import dev.muster.backup.BackupArchive.Whole;
-import dev.muster.client.BackupNeed;
 import dev.muster.client.Change;
 import dev.muster.client.MusterClient;
-import dev.muster.config.DurationText;
 import dev.muster.config.FileProblem;
-import dev.muster.host.job.JobException;
-import dev.muster.host.job.TimedJob;
+import dev.muster.host.Deadline;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * One round of regular backups: saves a backup if one is due or a change needs one, reads all kept backups, restores the new
  * one on trial, hands it to the program of the user, deletes old ones, and registers the new one as the last good backup. After a failure, the next
  * round continues where this one has stopped. Only backups of the current epoch of the cluster count. Not thread-safe.
+ *
+ * <p>The program may run for an hour, so the round saves further changes meanwhile. Those backups wait for the next round. The program
+ * runs once at a time, and its backup is not deleted while it runs. A backup that newer ones replace before its turn is skipped.
  *
  * <p>After a failure no scheduled backup is deleted: a folder that grows is better than one without a good backup. Backups of other
  * epochs stay, so that a cluster that has lost its data does not replace them. The last good backup is an instance
@@ -40,20 +43,40 @@ final class BackupRound {
     private final Path folder;
     private final BackupPlan plan;
     private final BackupArchive archive;
+    private final Optional<CopyProgram> program;
+    private final ChangePoller changes;
+    private final Consumer<GoodBackups> progress;
     private Optional<GoodBackups> newest = Optional.empty();
     /** The number of backups of other epochs in the folder. */
     private int foreign;
     /** The last backups that this process has saved. */
     private final Map<Kind, Entry> saved = new EnumMap<>(Kind.class);
-    /** Those of the newest backups that were restored on trial and handed to the program. */
-    private final Set<Entry> completed = new HashSet<>();
+    /** Those of the newest backups that were restored on trial, and that the program has had or will get. */
+    private final Set<Entry> accepted = new HashSet<>();
+    /** The backups that the program will get, the oldest first. */
+    private final Set<Entry> waiting = new LinkedHashSet<>();
+    /** Ends the pause after a failure to save beside the program. */
+    private Deadline retry;
 
-    BackupRound(BackupContext context, MusterClient client, Path folder, BackupPlan plan) {
+    private boolean isUnfinished;
+
+    /** {@code progress} repeatedly gets the newest backups while the program runs, on the thread of the round. */
+    BackupRound(
+            BackupContext context,
+            MusterClient client,
+            Path folder,
+            BackupPlan plan,
+            ChangePoller changes,
+            Consumer<GoodBackups> progress) {
         this.context = context;
         this.client = client;
         this.folder = folder;
         this.plan = plan;
         this.archive = new BackupArchive(folder);
+        this.program = plan.program().map(path -> new CopyProgram(path, plan.programTime()));
+        this.changes = changes;
+        this.progress = progress;
+        this.retry = context.deadline(Duration.ZERO);
     }
 
     /**
@@ -65,52 +88,116 @@ final class BackupRound {
      */
     record Result(Optional<GoodBackups> newest, int foreign, String problem) {}
 
-    /**
-     * Runs the round. Never throws, because the next round may succeed.
-     *
-     * @param need what the cluster has last asked for; empty if that is unknown
-     */
-    Result run(Instant now, Optional<BackupNeed> need) {
-        String problem = "";
-        try {
-            runSteps(now, need);
-        } catch (IOException e) {
-            problem = context.describe(new UncheckedIOException(FileProblem.text(e), e));
-        } catch (RuntimeException | OutOfMemoryError e) {
-            problem = context.describe(e);
-        }
+    /** Runs the round. Never throws, because the next round may succeed. */
+    Result run() {
+        isUnfinished = false;
+        String problem = attempt(this::runSteps);
         return new Result(newest, foreign, problem);
     }
 
-    private void runSteps(Instant now, Optional<BackupNeed> need) throws IOException {
-        long epochId = ClusterEpoch.ask(client);
-        newest = newest.filter(backups -> backups.epochId() == epochId);
-        archive.deleteLeftovers(epochId);
-        GoodBackups current = current(epochId, now, need);
-        Contents contents = archive.read();
-        // Before any failure, because a flood of changes would otherwise fill the disk.
-        if (current.afterChange().isPresent()) {
-            keep(BackupPlan.KEPT_AFTER_CHANGES, current.afterChange().get(), epochId, contents);
+    /** Returns whether the last round has saved a change beside the program, or tried to. The next round is then due at once. */
+    boolean isUnfinished() {
+        return isUnfinished;
+    }
+
+    private interface Steps {
+        void run() throws IOException;
+    }
+
+    /** Returns why the steps have failed; empty if they have succeeded. */
+    private String attempt(Steps steps) {
+        try {
+            steps.run();
+            return "";
+        } catch (IOException e) {
+            return context.describe(new UncheckedIOException(FileProblem.text(e), e));
+        } catch (RuntimeException | OutOfMemoryError e) {
+            return context.describe(e);
         }
-        completed.retainAll(current.all().stream().map(Whole::entry).toList());
-        List<Whole> added = current.all().stream()
-                .filter(backup -> !completed.contains(backup.entry()))
-                .toList();
-        for (Whole backup : added) {
-            archive.tryRestore(backup);
-        }
-        newest = Optional.of(current);
-        countForeign(contents, current.scheduled());
-        for (Whole backup : added) {
-            // Also if an old backup is damaged, because copies elsewhere are then needed most.
-            plan.program().ifPresent(program -> handOver(program, backup.entry().file()));
-            completed.add(backup.entry());
-        }
+    }
+
+    private void runSteps() throws IOException {
+        Checked checked = saveIfDue(Optional.empty());
+        GoodBackups current = checked.current();
+        Contents contents = checked.contents();
+        // Also if an old backup is damaged, because copies elsewhere are then needed most.
+        handOver();
         if (!contents.problems().isEmpty()) {
             throw damage(contents.problems());
         }
-        keep(plan.keep(), current.scheduled(), epochId, contents);
+        keep(plan.keep(), current.scheduled(), checked.epochId(), contents);
         client.writeDirect(Change.register(BackupInstance.last(folder, plan.every(), current)));
+    }
+
+    /** The epoch that the cluster has named, its newest backups, and all that the folder contained then. */
+    private record Checked(long epochId, GoodBackups current, Contents contents) {}
+
+    /** Saves a backup if one is due, reads all, and restores new ones on trial. Does not delete {@code inUse}. */
+    private Checked saveIfDue(Optional<Entry> inUse) throws IOException {
+        long epochId = ClusterEpoch.ask(client);
+        newest = newest.filter(backups -> backups.epochId() == epochId);
+        archive.deleteLeftovers(epochId);
+        GoodBackups current = current(epochId, Instant.now());
+        Contents contents = archive.read();
+        // Before any failure, because a flood of changes would otherwise fill the disk.
+        if (current.afterChange().isPresent()) {
+            Contents unused = inUse.map(contents::without).orElse(contents);
+            keep(BackupPlan.KEPT_AFTER_CHANGES, current.afterChange().get(), epochId, unused);
+        }
+        accepted.retainAll(current.all().stream().map(Whole::entry).toList());
+        waiting.removeIf(backup -> Files.notExists(backup.file()));
+        for (Whole backup : current.all()) {
+            if (!accepted.contains(backup.entry())) {
+                archive.tryRestore(backup);
+                accepted.add(backup.entry());
+                waiting.add(backup.entry());
+            }
+        }
+        newest = Optional.of(current);
+        countForeign(contents, current.scheduled());
+        return new Checked(epochId, current, contents);
+    }
+
+    /** Gives the program the backups that wait now. Later ones are left to the next round, so that this one ends. */
+    private void handOver() {
+        try {
+            for (Entry backup : List.copyOf(waiting)) {
+                if (program.isPresent() && !Files.notExists(backup.file())) {
+                    program.get().run(backup.file(), ChangePoller.INTERVAL, () -> saveChange(backup));
+                }
+                waiting.remove(backup);
+            }
+        } catch (RuntimeException e) {
+            // The next round begins with the newest backups, so that one which the program refuses blocks no other.
+            accepted.removeAll(waiting);
+            waiting.clear();
+            throw e;
+        }
+    }
+
+    /** Saves a change while the program copies a backup. A failure is only logged, because the next round meets it, too. */
+    private void saveChange(Entry inUse) {
+        if (!retry.isExpired()) {
+            return;
+        }
+        String problem = attempt(() -> {
+            changes.poll();
+            if (changes.isChangeDue(newest, Instant.now()) || hasOtherEpoch()) {
+                isUnfinished = true;
+                var unused = saveIfDue(Optional.of(inUse));
+            }
+            newest.ifPresent(progress);
+        });
+        if (!problem.isEmpty()) {
+            retry = context.deadline(plan.retry(1));
+            context.log("failed to save a change while the program of --then runs: " + problem);
+        }
+    }
+
+    /** The node that has answered the poll can be a remnant of a former cluster. */
+    private boolean hasOtherEpoch() {
+        return changes.hasSeenOtherEpoch(newest)
+                && !newest.map(GoodBackups::epochId).equals(Optional.of(ClusterEpoch.ask(client)));
     }
 
     /**
@@ -122,17 +209,6 @@ final class BackupRound {
         if (backup.entry().equals(saved.get(backup.entry().kind()))
                 && backup.summary().epochId() == epochId) {
             archive.keep(count, backup, contents);
-        }
-    }
-
-    private void handOver(Path program, Path backup) {
-        int exitCode = TimedJob.run(List.of(program.toString(), backup.toString()), plan.programTime())
-                .orElseThrow(() -> new JobException("--then " + program + ": killed, because it still ran after "
-                        + DurationText.human(plan.programTime())
-                        + "; see why it hangs, or let it copy in the background"));
-        if (exitCode != 0) {
-            throw new JobException("--then " + program + ": ended with " + exitCode
-                    + " (expected: 0); the output of 'muster backup run' contains what it printed");
         }
     }
 
@@ -148,13 +224,13 @@ final class BackupRound {
     }
 
     /** Returns the newest backups of the epoch. Saves one if there is none, the last one is too old, or it lacks a change. */
-    private GoodBackups current(long epochId, Instant now, Optional<BackupNeed> need) throws IOException {
+    private GoodBackups current(long epochId, Instant now) throws IOException {
         Optional<Whole> scheduled = archive.newestWhole(Kind.SCHEDULED, epochId, now);
         if (scheduled.isPresent()) {
             GoodBackups found = new GoodBackups(scheduled.get(), archive.newestWhole(Kind.AFTER_CHANGE, epochId, now));
             newest = Optional.of(found);
             if (plan.untilDue(scheduled.get().entry().time(), now).compareTo(Duration.ZERO) > 0) {
-                return need.isPresent() && found.needAnother(need.get(), now)
+                return changes.isChangeDue(newest, now)
                         ? new GoodBackups(scheduled.get(), Optional.of(save(Kind.AFTER_CHANGE, epochId, now)))
                         : found;
             }

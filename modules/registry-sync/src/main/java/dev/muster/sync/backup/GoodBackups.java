@@ -3,7 +3,7 @@ package dev.muster.sync.backup;
 
 import dev.muster.backup.BackupArchive.Whole;
 import dev.muster.backup.BackupSummary;
-import dev.muster.client.BackupNeed;
+import dev.muster.client.BackupNeeds;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -35,10 +35,14 @@ record GoodBackups(Whole scheduled, Optional<Whole> afterChange) {
     }
 
     /** Returns whether a backup after a change is due now. A node of another epoch says nothing about these backups. */
-    boolean needAnother(BackupNeed need, Instant now) {
+    boolean needAnother(BackupNeeds needs, Instant now) {
         BackupSummary newest = newest().summary();
-        return need.position().epochId() == epochId()
-                && !need.isMetBy(newest.revision(), OptionalLong.of(newest.fingerprint()))
+        boolean lacksKeyspaces = !needs.keyspaces().isMetBy(newest.revision(), OptionalLong.of(newest.fingerprint()));
+        boolean lacksAccess = needs.access()
+                .filter(access -> !access.isMetBy(newest.revision(), newest.accessFingerprint()))
+                .isPresent();
+        return needs.keyspaces().position().epochId() == epochId()
+                && (lacksKeyspaces || lacksAccess)
                 && BackupPlan.mayFollow(newest().entry(), now);
     }
 }

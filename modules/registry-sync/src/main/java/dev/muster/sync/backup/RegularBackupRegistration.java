@@ -10,13 +10,14 @@ import dev.muster.config.system.BackupNames;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * Registers the regular backups in a folder as an instance of the service {@code muster/backup}, for {@code muster status}
  * and the metrics of the nodes. It is STARTING until the first report, UP after a good round, and DOWN while there is a
- * problem. Not thread-safe.
+ * problem. Thread-safe.
  */
 final class RegularBackupRegistration implements AutoCloseable {
     /** Leaves room for the other metadata within the limit of the registry. */
@@ -27,6 +28,8 @@ final class RegularBackupRegistration implements AutoCloseable {
     private final CompletableFuture<Void> replaced = new CompletableFuture<>();
     private volatile CompletableFuture<Void> registered = new CompletableFuture<>();
     private Registration registration;
+    private BackupRound.Result reported = new BackupRound.Result(Optional.empty(), 0, "");
+    private InstanceStatus status = InstanceStatus.STARTING;
 
     private RegularBackupRegistration(MusterClient client, ServiceInstance instance) {
         this.client = client;
@@ -55,7 +58,25 @@ final class RegularBackupRegistration implements AutoCloseable {
     }
 
     /** Publishes the result of a round. Returns at once; the client repeats it until the registry has it. */
-    void report(BackupRound.Result result) {
+    synchronized void report(BackupRound.Result result) {
+        status = result.problem().isEmpty() ? InstanceStatus.UP : InstanceStatus.DOWN;
+        publish(result);
+    }
+
+    /** Publishes a problem of a round that still runs. */
+    synchronized void reportProblem(String problem) {
+        report(new BackupRound.Result(reported.newest(), reported.foreign(), problem));
+    }
+
+    /** Publishes the backups of a round that still runs. Status and problem stay, because the round can still fail. */
+    synchronized void reportSaved(GoodBackups newest) {
+        if (!reported.newest().equals(Optional.of(newest))) {
+            publish(new BackupRound.Result(Optional.of(newest), reported.foreign(), reported.problem()));
+        }
+    }
+
+    private void publish(BackupRound.Result result) {
+        reported = result;
         Map<String, String> metadata = new TreeMap<>(result.newest()
                 .map(newest -> BackupInstance.withLastGood(folder, newest))
                 .orElse(folder)
@@ -66,7 +87,6 @@ final class RegularBackupRegistration implements AutoCloseable {
         if (!result.problem().isEmpty()) {
             metadata.put(BackupNames.PROBLEM, shorten(result.problem()));
         }
-        InstanceStatus status = result.problem().isEmpty() ? InstanceStatus.UP : InstanceStatus.DOWN;
         if (registration.state() == Registration.State.REFUSED) {
             // The client does not try again by itself, but an operator may have granted the permission meanwhile.
             registration = announce(registration.instance().metadata(metadata).status(status));
@@ -78,7 +98,7 @@ final class RegularBackupRegistration implements AutoCloseable {
 
     /** Deregisters the folder. */
     @Override
-    public void close() {
+    public synchronized void close() {
         registration.close();
     }
 

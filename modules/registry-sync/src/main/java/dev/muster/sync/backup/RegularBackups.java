@@ -3,7 +3,6 @@ package dev.muster.sync.backup;
 
 import static com.google.common.collect.Comparators.min;
 
-import dev.muster.client.BackupNeed;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.config.DurationText;
@@ -30,15 +29,12 @@ import java.util.concurrent.TimeUnit;
  * {@code --then}, the program is killed with all its children.
  *
  * <p>At most one backup after a change is saved in 30 s, and the last three are kept also after a failure. A command
- * that was stopped saves such a backup after its start. A round that still runs, such as a slow {@code --then}, delays
- * it. After a restore, that backup is the first scheduled one.
+ * that was stopped saves such a backup after its start. The program of {@code --then} does not delay it.
+ * After a restore, that backup is the first scheduled one.
  */
 public final class RegularBackups {
     /** While this process waits for the next backup, the computer can sleep, and its clock and the cluster can change. */
     private static final Duration CHECK_INTERVAL = Duration.ofMinutes(1);
-
-    /** The role for backups may read neither events nor keyspaces, so this process asks a node for changes this often. */
-    private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
     /** How long an interrupted round may take to delete its temporary files. */
     private static final Duration CLEAN_UP_TIMEOUT = Duration.ofSeconds(5);
@@ -48,15 +44,14 @@ public final class RegularBackups {
 
     private final BackupPlan plan;
     private final Duration roundTime;
+    /** Belongs to the round while one runs. */
+    private final ChangePoller changes;
+
     private final BackupRound round;
     private final RegularBackupRegistration registration;
     private final ExecutorService worker = Executors.newSingleThreadExecutor(task -> new Thread(task, "backup-round"));
     private Result last = new Result(Optional.empty(), 0, "");
     private int failuresInARow;
-    /** The last answer of a node; empty before the first one. */
-    private Optional<BackupNeed> need = Optional.empty();
-
-    private boolean hasWarnedOfOldNode;
 
     private RegularBackups(
             BackupContext context,
@@ -70,7 +65,8 @@ public final class RegularBackups {
 
         this.plan = plan;
         this.roundTime = roundTime;
-        this.round = new BackupRound(context, client, folder, plan);
+        this.changes = new ChangePoller(context, client);
+        this.round = new BackupRound(context, client, folder, plan, changes, registration::reportSaved);
         this.registration = registration;
     }
 
@@ -109,13 +105,13 @@ public final class RegularBackups {
 
     /** Runs a round and waits until the next one is due. Returns whether to stop. */
     private boolean runRound() {
-        Optional<BackupNeed> known = need;
-        CompletableFuture<Result> result = CompletableFuture.supplyAsync(() -> round.run(Instant.now(), known), worker);
+        CompletableFuture<Result> result = CompletableFuture.supplyAsync(round::run, worker);
         if (!awaitStopOr(result, roundTime)) {
             String problem = "the backup still runs after " + DurationText.human(roundTime)
-                    + "; check whether the disk of this folder hangs";
+                    + "; check whether the disk of this folder hangs"
+                    + (plan.program().isPresent() ? ", or the program of --then is slow" : "");
             context.log(now() + " " + problem);
-            registration.report(new Result(last.newest(), last.foreign(), problem));
+            registration.reportProblem(problem);
             awaitStopOr(result, StopSignal.UNLIMITED);
         }
         if (!result.isDone()) {
@@ -125,6 +121,10 @@ public final class RegularBackups {
         registration.report(last);
         if (last.problem().isEmpty()) {
             failuresInARow = 0;
+            if (round.isUnfinished()) {
+                changes.poll();
+                return false;
+            }
             return awaitNext();
         }
         boolean hasFailedToSave = isChangeDue();
@@ -141,10 +141,10 @@ public final class RegularBackups {
     private boolean awaitRetry(Duration pause, boolean hasFailedToSave) {
         Deadline retry = context.deadline(pause);
         while (!retry.isExpired() && (hasFailedToSave || !isChangeDue())) {
-            if (awaitStopOr(new CompletableFuture<>(), retry.remaining(POLL_INTERVAL))) {
+            if (awaitStopOr(new CompletableFuture<>(), retry.remaining(ChangePoller.INTERVAL))) {
                 return true;
             }
-            askForNeed();
+            changes.poll();
         }
         return false;
     }
@@ -156,11 +156,11 @@ public final class RegularBackups {
         while (left.compareTo(Duration.ZERO) > 0) {
             // The client registers the folder anew when it moves to another cluster.
             CompletableFuture<Void> registered = registration.registered();
-            if (awaitStopOr(registered, min(left, POLL_INTERVAL)) && !registered.isDone()) {
+            if (awaitStopOr(registered, min(left, ChangePoller.INTERVAL)) && !registered.isDone()) {
                 return true;
             }
-            askForNeed();
-            if (registered.isDone() || epochCheck.isExpired() || isNeedOfOtherEpoch()) {
+            changes.poll();
+            if (registered.isDone() || epochCheck.isExpired() || changes.hasSeenOtherEpoch(last.newest())) {
                 registration.forgetRegistered();
                 epochCheck = context.deadline(CHECK_INTERVAL);
                 if (hasOtherEpoch()) {
@@ -172,31 +172,8 @@ public final class RegularBackups {
         return false;
     }
 
-    private void askForNeed() {
-        try {
-            need = client.cluster().backupNeed();
-        } catch (MusterException unknown) {
-            // No backup could be saved either. The next poll asks again, and 'muster status' warns of a missing change.
-            return;
-        }
-        if (need.isEmpty() && !hasWarnedOfOldNode) {
-            context.log(
-                    "warning: the node does not report changes of keyspaces (expected: release 0.7.0 or newer); until the"
-                            + " nodes are upgraded, run 'muster backup save' after such a change");
-        }
-        hasWarnedOfOldNode = need.isEmpty();
-    }
-
     private boolean isChangeDue() {
-        if (need.isEmpty()) {
-            return false;
-        }
-        BackupNeed asked = need.get();
-        return last.newest().map(good -> good.needAnother(asked, Instant.now())).orElse(asked.changed());
-    }
-
-    private boolean isNeedOfOtherEpoch() {
-        return need.isPresent() && !isOfEpoch(need.get().position().epochId());
+        return changes.isChangeDue(last.newest(), Instant.now());
     }
 
     private boolean isOfEpoch(long epochId) {

@@ -2,6 +2,7 @@
 package dev.muster.client.internal.admin;
 
 import dev.muster.client.BackupNeed;
+import dev.muster.client.BackupNeeds;
 import dev.muster.client.JoinStep;
 import dev.muster.client.LeaseStatus;
 import dev.muster.client.Member;
@@ -70,12 +71,12 @@ final class ClusterMapper {
         };
     }
 
-    static Optional<BackupNeed> backupNeed(StatusResponse status) {
+    static Optional<BackupNeeds> backupNeeds(StatusResponse status) {
         if (!status.hasBackupNeed()) {
             return Optional.empty();
         }
         dev.muster.v1.BackupNeed need = status.getBackupNeed();
-        return Optional.of(new BackupNeed(
+        BackupNeed keyspaces = new BackupNeed(
                 MessageMapper.position(status.getHeader()),
                 need.getRevision(),
                 need.getExact(),
@@ -83,7 +84,10 @@ final class ClusterMapper {
                 need.getChanged(),
                 need.getSentRevision(),
                 need.getSentFingerprint(),
-                need.getNewKeyspacesClosed()));
+                need.getNewKeyspacesClosed());
+        BackupNeeds.Access access = new BackupNeeds.Access(
+                need.getAccess().getRevision(), need.getAccess().getFingerprint());
+        return Optional.of(new BackupNeeds(keyspaces, need.hasAccess() ? Optional.of(access) : Optional.empty()));
     }
 
     static List<Member> members(List<dev.muster.v1.Member> members) {

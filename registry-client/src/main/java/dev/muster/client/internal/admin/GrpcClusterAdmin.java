@@ -2,6 +2,7 @@
 package dev.muster.client.internal.admin;
 
 import dev.muster.client.BackupNeed;
+import dev.muster.client.BackupNeeds;
 import dev.muster.client.ClusterAdmin;
 import dev.muster.client.JoinStep;
 import dev.muster.client.LeaseStatus;
@@ -75,14 +76,24 @@ public final class GrpcClusterAdmin implements ClusterAdmin {
 
     @Override
     public Optional<BackupNeed> backupNeed() {
-        return ClusterMapper.backupNeed(
-                blocking.awaitRead(calls.read(ClusterGrpc.getStatusMethod(), WITH_BACKUP_NEED)));
+        return backupNeeds().map(BackupNeeds::keyspaces);
     }
 
     @Override
     public Optional<BackupNeed> backupNeed(String endpoint) {
+        return backupNeeds(endpoint).map(BackupNeeds::keyspaces);
+    }
+
+    @Override
+    public Optional<BackupNeeds> backupNeeds() {
+        return ClusterMapper.backupNeeds(
+                blocking.awaitRead(calls.read(ClusterGrpc.getStatusMethod(), WITH_BACKUP_NEED)));
+    }
+
+    @Override
+    public Optional<BackupNeeds> backupNeeds(String endpoint) {
         Objects.requireNonNull(endpoint, "endpoint");
-        return ClusterMapper.backupNeed(
+        return ClusterMapper.backupNeeds(
                 blocking.awaitRead(calls.readNode(endpoint, ClusterGrpc.getStatusMethod(), WITH_BACKUP_NEED)));
     }
 
