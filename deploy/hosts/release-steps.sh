@@ -67,6 +67,14 @@ step_ask_check() {
   record_answers check "${targets[@]}"
 }
 
+# Follows a restore.
+step_ask_access() {
+  input=operator together as_operator "$answering" list-access -- "${targets[0]}"
+  record_answers access "${targets[0]}"
+  together find /etc/muster -maxdepth 3 -path '*/deployed/*/keyspaces' -exec grep -H '' '{}' + -- "${targets[@]}"
+  record_answers keyspaces "${targets[@]}"
+}
+
 # ---- lock ------------------------------------------------------------------------------------------------------------
 
 # A host holds the lock, because this machine may lack a JDK and a certificate. It ends with this script.

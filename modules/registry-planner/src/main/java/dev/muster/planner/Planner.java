@@ -146,6 +146,10 @@ final class Planner {
         plan.on(hosts, security == Security.BY_HAND ? StepKind.AWAIT : StepKind.CHECK);
         layout.finishInstallation(restarts);
         plan.on(cluster.hosts(seat -> !seat.host().facts().has("http")), StepKind.TEST_HTTP_PORTS);
+        // Before the marks are removed, because only until then an interrupted restore can be repeated.
+        if (request.backup().isPresent() && security == Security.TLS) {
+            RestoredAccess.check(input, allHosts(), plan).forEach(plan::say);
+        }
         if (cluster.isComplete()) {
             plan.on(
                     cluster.hosts(seat ->
@@ -227,8 +231,7 @@ final class Planner {
     private void reportReleases() {
         String release = request.release();
         String restart = "hosts.sh restart " + String.join(" ", request.hosts());
-        for (Host host : Stream.concat(cluster.hosts().stream(), layout.services().hosts().stream())
-                .toList()) {
+        for (Host host : allHosts()) {
             String used = host.facts().find("uses").orElse(release);
             if (used.equals(release)) {
                 continue;
@@ -240,6 +243,12 @@ final class Planner {
                 plan.say(host + " has " + used + "; to change to " + release + ", run: " + restart);
             }
         }
+    }
+
+    /** Returns the hosts of the nodes, and then those for services. */
+    private List<Host> allHosts() {
+        return Stream.concat(cluster.hosts().stream(), layout.services().hosts().stream())
+                .toList();
     }
 
     /** A new node and a conversion bring the release of the script. */

@@ -44,6 +44,8 @@ enum StepKind {
     ASK_CHECK,
     /** Asks about {@link Topic#RESULT}. */
     ASK_RESULT,
+    /** Asks its first host about {@link Topic#ACCESS}, and all about {@link Topic#KEYSPACES}. */
+    ASK_ACCESS,
 
     /** Says what has been done. */
     DONE(""),

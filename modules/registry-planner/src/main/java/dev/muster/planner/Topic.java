@@ -17,6 +17,10 @@ enum Topic {
     SPARED,
     /** The survey of a host that has left the cluster. */
     LOST,
+    /** What {@code muster tour list-access} prints on the host of a node. */
+    ACCESS,
+    /** The keyspaces that deployments have noted on a host, each as {@code FILE:KEYSPACE}. */
+    KEYSPACES,
     /** What {@code survey_service} of {@code on-host-releases.sh} prints before a change of the release. */
     RELEASES,
     /** The same after the change. */

@@ -34,6 +34,12 @@ final class Site {
     /** The locks that other commands hold. */
     final Set<String> locks = new TreeSet<>();
 
+    /** The answers about {@link Topic#KEYSPACES}, by host. */
+    final Map<String, List<String>> notes = new HashMap<>();
+
+    /** The answer about {@link Topic#ACCESS}. */
+    List<String> access = List.of("complete");
+
     Keys keys = new Keys();
     /** Whether hosts confirm a majority that exists. */
     boolean confirmsMajority = true;
@@ -332,6 +338,10 @@ final class Site {
                                     answer(Topic.SERVICES, host, host(host).survey(machines.values())));
                 case ASK_UNITS ->
                     step.hosts().forEach(host -> answer(Topic.UNITS, host, new Facts(host(host).findings)));
+                case ASK_ACCESS -> {
+                    answer(Topic.ACCESS, step.hosts().get(0), new Facts(access));
+                    step.hosts().forEach(host -> answer(Topic.KEYSPACES, host, keyspaceNotes(host)));
+                }
                 case RENEW -> change(() -> keys.renewals++);
                 case INSTALL_CLIENT_CERTIFICATES -> each(hosts, this::installClientCertificates);
                 case GUARD -> each(hosts, host -> host.guarded = true);
@@ -405,6 +415,10 @@ final class Site {
                         TEST_HTTP_PORTS,
                         AWAIT_CERTIFICATES -> {}
             }
+        }
+
+        private Facts keyspaceNotes(String host) {
+            return new Facts(notes.getOrDefault(host, List.of("answered")));
         }
 
         private void change(Runnable change) {

@@ -86,6 +86,11 @@ public final class InternalCommands {
         return repeat(client -> admissions(client).dismiss(names));
     }
 
+    @Command(name = "list-access", header = "Prints which certificates have access.")
+    int listAccess() {
+        return repeat(client -> AccessFacts.read(client.access()).forEach(context.console()::data));
+    }
+
     @Command(name = "forget-backups", header = "Forgets the backups of hosts that have left the cluster.")
     int forgetBackups(
             @Parameters(paramLabel = "HOST", arity = "1..*", description = "The name of a host.") List<String> hosts) {

@@ -61,6 +61,26 @@ final class HostPrincipalsTest {
     }
 
     @Test
+    void certificatesWithARoleAreListedWithTheirKeyspaces() {
+        assertThat(shell.run("access", "admit", "orders", "--no-issue", "--keyspace", "invoice")
+                        .exitCode())
+                .isZero();
+        access.setPrincipal("idle", List.of());
+        access.addCertificate("idle", "idle");
+        access.setPrincipal("alice", List.of("operator"));
+        access.addCertificate("alice", "laptop");
+
+        assertThat(tour("list-access").data().lines())
+                .containsExactly(
+                        "open",
+                        "admitted laptop",
+                        "numbers laptop *",
+                        "admitted orders",
+                        "numbers orders invoice",
+                        "complete");
+    }
+
+    @Test
     void onlyTheBackupsOfRemovedHostsAreForgotten() {
         for (String host : List.of("alpha", "beta")) {
             registry.client.write(Change.register(ServiceInstance.of(InstanceKey.of("muster", "backup", host + "-last"))
