@@ -53,7 +53,7 @@ final class Arguments {
             if (word.startsWith("@@")) {
                 return Optional.of(word.substring(1));
             }
-            if (!word.startsWith("@") || !new File(word.substring(1)).canRead()) {
+            if (!namesFile(word)) {
                 return Optional.of(word);
             }
             expand(Path.of(word.substring(1)));
@@ -69,6 +69,11 @@ final class Arguments {
     /** Returns how many arguments at the end of {@link #rest} are not from a file. */
     int typedRest() {
         return typed.size();
+    }
+
+    /** An empty name is no file, although since JDK 25 {@link File} takes it for the current directory. */
+    private static boolean namesFile(String word) {
+        return word.length() > 1 && word.startsWith("@") && new File(word.substring(1)).canRead();
     }
 
     private void expand(Path file) {

@@ -16,7 +16,7 @@ import picocli.CommandLine.Unmatched;
         description = "The launcher bin/muster starts this program.")
 final class RecoverCommand implements Callable<Integer> {
     @Unmatched
-    private final List<String> arguments = new ArrayList<>();
+    private List<String> arguments = new ArrayList<>();
 
     @Override
     public Integer call() {

@@ -18,7 +18,7 @@ import picocli.CommandLine.Unmatched;
                         + "loopback, with console, bridges, a checker and temporary data.")
 final class ServerCommand implements Callable<Integer> {
     @Unmatched
-    private final List<String> arguments = new ArrayList<>();
+    private List<String> arguments = new ArrayList<>();
 
     @Override
     public Integer call() {

@@ -6,6 +6,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -13,6 +14,9 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.muster.support.PackageRules;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Unmatched;
 
 @AnalyzeClasses(packages = "dev.muster.cli", importOptions = ImportOption.DoNotIncludeTests.class)
 final class ArchitectureTest {
@@ -70,6 +74,18 @@ final class ArchitectureTest {
             .doNotHaveSimpleName("package-info")
             .should()
             .haveModifier(JavaModifier.FINAL);
+
+    /** Since JDK 26, the JVM prints a warning when reflection changes a final field. */
+    @ArchTest
+    static final ArchRule picocliSetsNoFinalField = noFields()
+            .that()
+            .areAnnotatedWith(Option.class)
+            .or()
+            .areAnnotatedWith(Parameters.class)
+            .or()
+            .areAnnotatedWith(Unmatched.class)
+            .should()
+            .beFinal();
 
     @ArchTest
     static final ArchRule packagesAreNullMarked = PackageRules.areNullMarked();

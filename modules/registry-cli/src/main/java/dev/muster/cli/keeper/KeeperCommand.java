@@ -474,7 +474,7 @@ public final class KeeperCommand {
             customSynopsis = "muster keeper run [OPTIONS]")
     static final class Run implements Callable<Integer> {
         @Unmatched
-        private final List<String> arguments = new ArrayList<>();
+        private List<String> arguments = new ArrayList<>();
 
         @Override
         public Integer call() {
@@ -489,7 +489,7 @@ public final class KeeperCommand {
             customSynopsis = "muster keeper validate [-w FORMAT] FILE|DIRECTORY")
     static final class Validate implements Callable<Integer> {
         @Unmatched
-        private final List<String> arguments = new ArrayList<>();
+        private List<String> arguments = new ArrayList<>();
 
         @Override
         public Integer call() {
