@@ -83,7 +83,9 @@ final class ArchiveIT {
         Result help = muster(Map.of("MUSTER_JAVA_OPTS", options), "--help");
 
         assertThat(help.code()).as(help.text()).isZero();
-        assertThat(Files.readAllLines(log))
+        // An AOT cache may bring initialized classes. That happens before the program starts its second thread.
+        assertThat(Files.readAllLines(log).stream()
+                        .dropWhile(line -> !line.contains("Initializing 'dev/muster/cli/Main'")))
                 .anyMatch(line -> line.contains("Initializing 'dev/muster/cli/mirror/MirrorCommand'"))
                 .noneMatch(line -> line.matches(".*Initializing '(io/grpc|com/google|org/slf4j)/.*"));
     }

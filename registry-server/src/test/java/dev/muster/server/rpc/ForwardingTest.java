@@ -44,6 +44,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class ForwardingTest {
+    /** A pattern for a refused connection. JDK 27 adds the system call that has failed. */
+    private static final String REFUSED = "UNAVAILABLE: Connection refused( \\([a-z ]+\\))?: /127.0.0.1:1";
+
     private final TestNode leader = TestNode.leader();
     private final FollowerReplica following = new FollowerReplica("node-2", leader.single(), leader.address());
     private final TestNode follower = TestNode.of(following);
@@ -303,9 +306,7 @@ final class ForwardingTest {
 
         assertThat(refused.getReason()).isEqualTo(Reason.REASON_UNAVAILABLE);
         assertThat(refused.getMessage())
-                .isEqualTo(
-                        "the leader at 127.0.0.1:1 cannot be reached (UNAVAILABLE: Connection refused: /127.0.0.1:1);"
-                                + " try again");
+                .matches("the leader at 127.0.0.1:1 cannot be reached \\(" + REFUSED + "\\); try again");
     }
 
     @Test
@@ -349,8 +350,7 @@ final class ForwardingTest {
 
         Error refused = Refusals.error(() -> follower.registry().lookup(read(Consistency.CONSISTENCY_LINEARIZABLE)));
 
-        assertThat(refused.getMessage())
-                .isEqualTo("another node did not answer: UNAVAILABLE: Connection refused: /127.0.0.1:1");
+        assertThat(refused.getMessage()).matches("another node did not answer: " + REFUSED);
     }
 
     @Test

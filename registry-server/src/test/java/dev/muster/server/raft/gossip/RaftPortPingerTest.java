@@ -22,6 +22,7 @@ import dev.muster.server.raft.transport.PingTopic;
 import dev.muster.server.storage.DataFolder;
 import dev.muster.v1.StatusResponse;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -74,8 +75,9 @@ final class RaftPortPingerTest {
                 assertThat(ports.ping(address).join().health()).contains(health);
             }
             // A ping that is sent before the pinger has noticed the end of its connection fails in another way.
-            await().untilAsserted(() ->
-                    assertThatThrownBy(() -> ports.ping(address).join()).hasRootCauseMessage("Connection refused"));
+            await().untilAsserted(
+                            () -> assertThatThrownBy(() -> ports.ping(address).join())
+                                    .hasRootCauseInstanceOf(ConnectException.class));
         }
     }
 }
