@@ -24,7 +24,7 @@ jobs:
     uses: ./.github/workflows/run.yml
     with:
       command: release
-      minutes: 200
+      minutes: 230
 
   draft:
     needs: [test]

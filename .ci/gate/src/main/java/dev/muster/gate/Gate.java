@@ -143,6 +143,15 @@ public final class Gate {
                 runLevel(level, runner);
             }
         }
+        if (selection.isRelease()) {
+            progress.once(
+                    "./mvnw verify with JDK 25",
+                    () -> verifyClone("verify-25", System.getProperty("gate.jdk25"), equipped, options));
+            progress.once(
+                    "./mvnw verify with the newest JDK",
+                    () -> plain.succeeds(".ci/newest-jdk", List.of(WORK + "/newest-jdk"))
+                            && verifyClone("verify-newest", WORK + "/newest-jdk/jdk", equipped, options));
+        }
         for (Map.Entry<Area, List<String>> area : CHECKOUT.mutants(tests).entrySet()) {
             if (selection.has(Level.NIGHTLY, area.getKey())) {
                 progress.once(
@@ -150,6 +159,27 @@ public final class Gate {
                         () -> equipped.succeeds("cluster-tests/mutants.sh", area.getValue()));
             }
         }
+    }
+
+    /**
+     * Runs {@code ./mvnw verify} with another JDK, and returns whether all tests have passed. It runs in a clone, because the
+     * coverage report needs the classes of the checkout unchanged.
+     */
+    private boolean verifyClone(String step, String jdk, Shell equipped, List<String> options) {
+        Path clone = WORK.resolve(step);
+        if (!plain.succeeds("git clone --quiet --shared .", List.of(clone.toString()))) {
+            return false;
+        }
+        Findings findings = progress.findings;
+        int failures = findings.all(Findings.Kind.FAILED).size();
+        TestRunner runner =
+                new TestRunner(new Checkout(clone), tests, equipped.in(clone).withJdk(jdk), options, results, findings);
+        boolean ended = runner.judge(
+                step,
+                testsOf(Level.UNIT),
+                () -> plain.in(clone).withJdk(jdk).succeeds("./mvnw verify " + TestRunner.GO_ON, List.of()));
+        // The failed step tells with which JDK a test has failed.
+        return ended && findings.all(Findings.Kind.FAILED).size() == failures;
     }
 
     /** Tasks come first, because the quick start leaves class archives that make the tests of the distribution faster. */

@@ -13,7 +13,7 @@ import java.util.Set;
 record Selection(String name, Set<Level> levels, Set<Area> areas) {
     static final String USAGE = """
             usage: .ci/run                 the gate: checks, ./mvnw verify, the quick start and the integration tests
-                   .ci/run release         the gate and the system tests on one commit, with coverage
+                   .ci/run release         the gate, the system tests, and verify with newer JDKs, on one commit, with coverage
                    .ci/run nightly [AREA]  the tests of all levels at full scale, and the mutants
                    .ci/run LEVEL [AREA]    only the unit, integration or system tests
                    .ci/run list            prints each test with its level and area

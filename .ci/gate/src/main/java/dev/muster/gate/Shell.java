@@ -33,6 +33,16 @@ record Shell(Path directory, Map<String, String> variables, long deadline) {
         return new Shell(directory, all, deadline);
     }
 
+    /** Also puts the JDK on the path, where the launcher finds it in tests that remove {@code JAVA_HOME}. */
+    Shell withJdk(String home) {
+        String path = variables.getOrDefault("PATH", System.getenv("PATH"));
+        return with(Map.of("JAVA_HOME", home, "PATH", home + "/bin:" + path));
+    }
+
+    Shell in(Path other) {
+        return new Shell(other, variables, deadline);
+    }
+
     /** Starts a command that prints to the terminal. The shell does not interpret the arguments. */
     Process start(String command, List<String> arguments) {
         System.out.println("$ " + command + " " + String.join(" ", arguments));
