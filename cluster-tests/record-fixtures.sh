@@ -9,6 +9,7 @@
 # are not part of the distribution: muster-grpc, muster-shedlock, muster-spring-boot-starter, muster-spring-integration and
 # muster-testing. It also has copies of the folders integrations/python and integrations/nodejs.
 # The files go to src/test/resources/compatibility/VERSION of both modules. The tests have to be compiled before.
+# It also needs what record-installation.sh needs.
 set -euo pipefail
 
 if (($# != 0 && $# != 2)); then
@@ -260,10 +261,12 @@ record_restricted_node() {
   start_node restricted/data --tls.mode=require --tls.ca="$tls/ca.pem" --tls.cert="$tls/n1.pem" --tls.key="$tls/n1-key.pem"
   muster access grant alice operator
   muster access token alice --id laptop --out "$work/restricted/token"
+  muster access admit billing --keyspace invoice --lock close --register --dir "$tls"
   muster services register web/web-1 --endpoint http://10.0.8.1:80
   muster snapshot take
   answers restricted node-restricted <<'END'
 access ls
+access roles
 services get web --all
 END
   end TERM "$node"
@@ -462,6 +465,47 @@ END
   pack deployed keeper-deployed
 }
 
+# A keeper that was shut down, with a release of a manifest in each of the states earlier, current, withdrawn and failed.
+record_history() {
+  local folder=$work/history version
+  local -x MUSTER_KEEPER_DATA=$folder/data
+  mkdir -p "$folder/manifests"
+  echo '{kind: technical, argv: [/usr/bin/sleep, "1000"], trial: 1s}' >"$folder/manifests/job.yaml"
+  chmod -R go-w "$folder"
+  start keeper run --manifests "$folder/manifests" --data "$folder/data" --host host-1 --endpoints none
+  local keeper=$!
+  await prints current keeper history job --write-out simple
+  for version in 1001 1002; do
+    sed -i "s/100./$version/" "$folder/manifests/job.yaml"
+    muster keeper apply
+  done
+  muster keeper rollback job
+  sed -i s/sleep/false/ "$folder/manifests/job.yaml"
+  muster keeper apply || (($? == 1))
+  sed -i s/false/sleep/ "$folder/manifests/job.yaml"
+  await prints current keeper history job --write-out simple
+  answers history keeper-history <<<'keeper history job --data FOLDER/data'
+  muster keeper shutdown
+  end KILL "$keeper"
+  rm -rf "$folder"/data/{control,keeper.pid,logs,log-links}
+  pack history keeper-history
+}
+
+# A node with a regular backup, and with a further backup that a new keyspace has caused.
+record_backup_after_change() {
+  local folder=$work/changed
+  mkdir -p "$folder/backups"
+  start_node changed/data
+  start backup run "$folder/backups"
+  local program=$!
+  await compgen -G "$folder/backups/*.backup"
+  muster keys create late --rate auto
+  await compgen -G "$folder/backups/*.after-change.backup"
+  end TERM "$program"
+  end TERM "$node"
+  pack changed backup-after-change
+}
+
 # The logs for the tests in registry-core. They are recorded with the code of this checkout.
 record_core_logs() {
   (cd "$here/.." && ./mvnw -q -pl registry-core -am test -Dtest=LogRecorderTest \
@@ -502,11 +546,14 @@ record_outputs
 record_command_lines
 record_keeper
 record_deployments
+record_history
+record_backup_after_change
 record_restored_node
 record_restricted_node
 record_edges
 record_services
 record_package
+"$here/record-installation.sh" "$home" "$into/installation"
 if (($# == 0)); then
   record_core_logs
 fi

@@ -48,6 +48,8 @@ final class RecordedDataTest {
     private static final String RESTRICTED = "node-restricted";
     private static final String RESTORED = "node-restored";
     private static final String DEPLOYED = "keeper-deployed";
+    private static final String HISTORY = "keeper-history";
+    private static final String AFTER_CHANGE = "backup-after-change";
     /** These print no JSON, or need a keeper in place of a node. */
     private static final List<String> WITHOUT_JSON = List.of("checker", "help", "keeper", "tour");
 
@@ -68,6 +70,14 @@ final class RecordedDataTest {
 
     static Stream<Release> deployingReleases() {
         return Release.all().filter(release -> release.has(DEPLOYED + ".txt"));
+    }
+
+    static Stream<Release> releasesWithHistory() {
+        return Release.all().filter(release -> release.has(HISTORY + ".txt"));
+    }
+
+    static Stream<Release> releasesWithBackupsAfterChanges() {
+        return Release.all().filter(release -> release.has(AFTER_CHANGE + ".zip"));
     }
 
     @ParameterizedTest
@@ -92,6 +102,29 @@ final class RecordedDataTest {
     @MethodSource("releases")
     void followedBackup(Release release) throws IOException, InterruptedException {
         assertBackupIsRestored(release, "backup-followed", "");
+    }
+
+    @ParameterizedTest
+    @MethodSource("releasesWithBackupsAfterChanges")
+    void backupAfterAChangeHasTheKeyspace(Release release) throws IOException, InterruptedException {
+        Path files = release.unpack(AFTER_CHANGE, folder);
+        Path last;
+        try (Stream<Path> backups = Files.list(files.resolve("backups"))) {
+            last = backups.filter(file -> file.toString().endsWith(".backup"))
+                    .max(Path::compareTo)
+                    .orElseThrow();
+        }
+        assertThat(last.toString()).endsWith(".after-change.backup");
+        Restore.into(folder.resolve("restored"), last);
+        for (Path data : List.of(files.resolve("data"), folder.resolve("restored"))) {
+            try (OpenedNode node = OpenedNode.open(data)) {
+                JsonObject keys =
+                        Answers.of(node.endpoint(), files).to("keys ls").getAsJsonObject();
+                assertThat(keys.getAsJsonArray("keyspaces").asList())
+                        .extracting(keyspace -> text(keyspace, "keyspace"))
+                        .containsExactly("late");
+            }
+        }
     }
 
     @ParameterizedTest
@@ -126,6 +159,29 @@ final class RecordedDataTest {
         } finally {
             // Units outlive their keeper.
             InProcessCli.run(Map.of(), "keeper", "shutdown", "--data=" + files.resolve("data"));
+            keeper.kill();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releasesWithHistory")
+    void keeperKeepsItsHistoryAndRollsBackToARecordedRelease(Release release) throws IOException {
+        Path files = release.unpack(HISTORY, folder);
+        String data = "--data=" + files.resolve("data");
+        Answers answers = Answers.of("none", files);
+        Child keeper = startKeeper(files);
+        try {
+            keeper.awaitOutput("supervising the units", LONGEST_START);
+            await().untilAsserted(() -> assertSameAnswers(release.answers(HISTORY), answers, CHANGING));
+            assertThat(commandsOfUnits(answers)).singleElement().asString().endsWith("sleep 1001");
+
+            InProcessCli.Result rollback =
+                    InProcessCli.run(Map.of(), Integer.MAX_VALUE, "keeper", "rollback", "job", data);
+
+            assertThat(rollback.exitCode()).as(rollback.err()).isZero();
+            assertThat(commandsOfUnits(answers)).singleElement().asString().endsWith("sleep 1000");
+        } finally {
+            InProcessCli.run(Map.of(), "keeper", "shutdown", data);
             keeper.kill();
         }
     }

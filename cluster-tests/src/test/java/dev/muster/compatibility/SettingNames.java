@@ -24,7 +24,8 @@ final class SettingNames {
             "muster keeper run", "dev.muster.keeper.Main");
     private static final Pattern OPTION = Pattern.compile("(?m)^ *(--[a-z.-]+)");
     private static final Pattern VARIABLE_IN_SCRIPT = Pattern.compile("\\$\\{([A-Z_]+):-");
-    private static final Pattern VARIABLE_IN_CLASS = Pattern.compile("(?<!_)(MUSTER_[A-Z][A-Z_]*)");
+    /** Omits {@code MUSTER_V}, the prefix of internal variables with which a keeper changes the user. */
+    private static final Pattern VARIABLE_IN_CLASS = Pattern.compile("(?<!_)(MUSTER_[A-Z][A-Z_]+)");
 
     private SettingNames() {}
 

@@ -7,7 +7,7 @@
  * <p>Each test checks a part of the recorded data:
  *
  * <ul>
- *   <li>{@code RecordedDataTest}: data directories of nodes and keepers, backups, disk caches, the JSON output of
+ *   <li>{@code RecordedDataTest}: data directories of nodes and keepers, the history of a keeper, backups, disk caches, the JSON output of
  *       commands.
  *   <li>{@code RecordedListsTest}: Java API of all libraries, commands, exit codes, columns, settings, metrics, Spring
  *       properties, {@code hosts.sh}, names of locks, files of an installation.
@@ -24,6 +24,7 @@
  *       directories.
  *   <li>{@code RecordedServicesTest}: a node with applied files, results of checks, copies, locks of the lock service,
  *       and registrations of Consul.
+ *   <li>{@code RecordedInstallationIT}: hosts with a deployed service, and the operator's directory, from 0.7.0 on.
  *   <li>{@code DebianPackageIT}: paths of the Debian package.
  *   <li>{@code ReleasedProgramsTest}: programs that were compiled with the release.
  * </ul>

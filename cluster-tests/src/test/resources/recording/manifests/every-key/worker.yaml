@@ -4,6 +4,7 @@ copies: 2
 before: [/bin/true]
 environment-file: FOLDER/every-key/worker.env
 overlap: false
+keep-detached: true
 trial: 10s
 stop: SIGINT
 reload: [/bin/true, "${pid}"]

@@ -18,5 +18,6 @@ overlap: true
 trial: 1s
 drain: 2s
 grace: 10s
-restart: {backoff: 1s, most: 30s, budget: 5, window: 1m}
+keep-detached: false
+restart: {backoff: 1s, most: 30s, budget: 5, window: 1m, recycle: false}
 memory: {growth: 15, restarts: 3}
