@@ -3,7 +3,6 @@ package dev.muster.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.muster.support.Child.Result;
 import java.nio.file.Files;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("nightly")
 @Timeout(1_500)
 final class HostsConversionIT {
-    private static final int NO_HISTORY = 69;
     private static final String CALL =
             "curl --silent --output /dev/null --max-time 10 --write-out '%{http_code}\\n' http://10.77.0.1/";
     private static final String LOSSES = "muster events ls --type instance-expired --write-out simple";
@@ -42,19 +40,11 @@ final class HostsConversionIT {
     private Path previous;
 
     @BeforeEach
-    void installWithThePreviousRelease() throws Exception {
+    void installWithRelease060() throws Exception {
         rack = Rack.start(folder);
         rack.useArchives();
-        Result built = Script.run(
-                RackCluster.SOON.multipliedBy(2),
-                folder,
-                Map.of(),
-                Path.of("../cluster-tests/previous-release.sh").toAbsolutePath().toString(),
-                "0.6.0");
-        assumeTrue(built.code() != NO_HISTORY, built.text());
-        assertThat(built.code()).as(built.text()).isZero();
         previous = folder.resolve("muster-0.6.0");
-        operate("cp -R '" + built.text().strip()
+        operate("cp -R '" + EarlierRelease.distribution("0.6.0", folder)
                 + "' muster-0.6.0; mkdir programs; cp \"$(command -v nginx)\" programs");
         cluster = new RackCluster(rack, Map.of("alpha", "10.77.0.1", "beta", "10.77.0.2", "gamma", "10.77.0.3"));
         cluster.powerOn();

@@ -3,15 +3,12 @@ package dev.muster.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.muster.support.Child.Result;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -30,8 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("nightly")
 @Timeout(1_800)
 final class HostsUpgradeIT {
-    private static final int NO_HISTORY = 69;
-
     /** A failover takes one to two seconds with the default settings. The rest is for busy machines. */
     private static final Duration FAILOVER = Duration.ofSeconds(8);
 
@@ -65,7 +60,7 @@ final class HostsUpgradeIT {
 
     @Test
     void clusterOfTheFirstReleaseIsUpgradedWithoutAnOutage() throws Exception {
-        Path first = firstRelease();
+        Path first = EarlierRelease.distribution("0.1.0", folder);
         int number = 0;
         for (String host : cluster.hosts()) {
             installByHand(first, host, "n" + ++number);
@@ -152,17 +147,5 @@ final class HostsUpgradeIT {
                 """.formatted(node, peers);
         Result installed = rack.on(host, "set -e\n" + commands);
         assertThat(installed.code()).as(installed.text()).isZero();
-    }
-
-    private Path firstRelease() throws IOException, InterruptedException {
-        Result built = Script.run(
-                RackCluster.SOON.multipliedBy(2),
-                folder,
-                Map.of(),
-                Path.of("../cluster-tests/previous-release.sh").toAbsolutePath().toString(),
-                "0.1.0");
-        assumeTrue(built.code() != NO_HISTORY, built.text());
-        assertThat(built.code()).as(built.text()).isZero();
-        return Path.of(built.lines().stream().collect(Collectors.joining()));
     }
 }

@@ -12,31 +12,35 @@ import dev.muster.support.Child;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Upgrades and changes of settings by the commands of the manual, under real kubelets. */
 @Tag("nightly")
 @Tag("timed")
 final class PodUpgradesIT extends UnderKubelets {
-    private static final String PREVIOUS = "0.6.0";
     private static final String OLDEST_MANIFESTS =
             "kubectl apply -f " + Kubelets.RESOURCES.resolve("released/kubernetes-0.3.0");
     private static final String[] ONE_AT_A_TIME = {"replacing muster-2", "replacing muster-1", "replacing muster-0"};
 
-    @Test
-    void upgradeFromThePreviousReleaseFailsNoWriteAndLosesNoLease() throws Exception {
-        Path previous = Path.of(Child.of("../cluster-tests/previous-release.sh", PREVIOUS)
-                .run(Duration.ofMinutes(10))
-                .text()
-                .strip());
-        kubelets.load(Kubelets.REPOSITORY + ":" + PREVIOUS, imageOf(previous));
+    /** The chart of 0.6.0 brought changed settings to running pods, and had another memory limit. */
+    static List<String> earlierVersions() throws IOException {
+        return List.of("0.6.0", EarlierRelease.previousVersion());
+    }
+
+    @ParameterizedTest
+    @MethodSource("earlierVersions")
+    void upgradeFromAnEarlierReleaseFailsNoWriteAndLosesNoLease(String version, @TempDir Path logs) throws Exception {
+        Path previous = EarlierRelease.distribution(version, logs);
+        kubelets.load(Kubelets.REPOSITORY + ":" + version, imageOf(previous, version));
         namespace.install(manual("Install", 0).replace("kubernetes/chart", previous + "/kubernetes/chart"));
-        assertThat(images()).containsOnly(Kubelets.REPOSITORY + ":" + PREVIOUS);
+        assertThat(images()).containsOnly(Kubelets.REPOSITORY + ":" + version);
         String claims = claims();
-        ClientPods clients = new ClientPods(namespace, PREVIOUS, "host1").start();
+        ClientPods clients = new ClientPods(namespace, version, "host1").start();
 
         assertThat(namespace.succeeds(manual("Upgrade", 0))).containsSubsequence(ONE_AT_A_TIME);
         namespace.succeeds(manual("Upgrade", 2));
@@ -47,13 +51,13 @@ final class PodUpgradesIT extends UnderKubelets {
         assertThat(namespace.kubectlCalls()).noneMatch(call -> call.contains("-- muster backup"));
     }
 
-    private static Path imageOf(Path distribution) {
+    private static Path imageOf(Path distribution, String version) {
         Path image = distribution.resolveSibling(distribution.getFileName() + "-image.tar");
         if (!Files.exists(image)) {
             Child.of(
                             "src/main/image/build.sh",
                             distribution.toString(),
-                            PREVIOUS,
+                            version,
                             System.getProperty("java.home"),
                             "2026-01-01T00:00:00Z",
                             image.toString())

@@ -11,6 +11,8 @@
  *   <li>{@code HostsStepsIT}, {@code HostFunctionsIT}: the script with a fake ssh.
  *   <li>Other {@code Hosts*IT}: hosts in namespaces: power cuts, upgrades, the conversion to separate users, members,
  *       CAs, deployments under steady calls, and the manual's standby site (docs/operating/standby.md).
+ *   <li>{@code HostsPreviousReleaseIT}, {@code RecordedInstallationIT}: hosts with services that an earlier release has
+ *       set up and deployed.
  *   <li>{@code DebianPackageIT}, {@code ContainerImageIT}, {@code KubernetesIT}: the packages, as they are installed.
  *   <li>{@code SystemdIT}: restarts, a reboot and a poweroff under a real systemd, which has only the units of Muster
  *       and an ssh server.
