@@ -30,6 +30,8 @@ final class ConvertedKeeperTest {
     void unit() throws IOException {
         assumeTrue(System.getProperty("user.name").equals("root"), "needs root");
         host.unit("a", SLEEP, TRIAL);
+        Files.createDirectory(host.manifests().resolve("bin"));
+        host.script("bin/muster", "");
     }
 
     @AfterEach
@@ -97,6 +99,8 @@ final class ConvertedKeeperTest {
     private String problems(String... flags) {
         Stream<String> words = Stream.of(
                 "check",
+                "--root=" + host.data().resolveSibling("root"),
+                "--programs=" + host.manifests(),
                 "--manifests=" + host.manifests(),
                 "--data=" + host.data(),
                 "--node-data=" + host.data().resolveSibling("node"),

@@ -15,9 +15,10 @@ import java.util.stream.Collectors;
 
 /**
  * {@code muster keeper convert}, which {@code hosts.sh setup} runs as root. Its words and the keys of its output must not change.
- * Both commands can be repeated in each state of an interrupted conversion. Not thread-safe.
+ * All commands can be repeated in each state of an interrupted conversion. Not thread-safe.
  *
  * <pre>
+ * start                            changes nothing; tests that keeper, node and backups can start with this release
  * check [--resumed] [--insecure]   changes nothing
  * adapt [--insecure]               gives the manifests of node and backups their users and credentials
  *
@@ -31,9 +32,12 @@ import java.util.stream.Collectors;
  * </pre>
  */
 public final class Conversion {
-    private static final String USAGE = "usage: muster keeper convert check|adapt [--resumed] [--insecure]";
-    /** Tests replace these with {@code --NAME=VALUE}. */
+    private static final String USAGE = "usage: muster keeper convert start|check|adapt [--resumed] [--insecure]";
+    /** The options of the form {@code --NAME=VALUE}. The variables of systemd are the output of {@code systemctl show-environment}. */
     private static final Map<String, String> DEFAULTS = Map.of(
+            "--root", "/",
+            "--programs", "/opt/muster",
+            "--systemd-variables", "",
             "--manifests", "/etc/muster/keeper",
             "--data", "/var/lib/muster-keeper",
             "--node-data", "/var/lib/muster",
@@ -66,7 +70,7 @@ public final class Conversion {
      * @throws IllegalArgumentException if the arguments are invalid
      */
     public static List<String> run(List<String> arguments, String host) {
-        if (arguments.isEmpty() || !List.of("check", "adapt").contains(arguments.get(0))) {
+        if (arguments.isEmpty() || !List.of("start", "check", "adapt").contains(arguments.get(0))) {
             throw new IllegalArgumentException(USAGE);
         }
         Map<String, String> values = new HashMap<>(DEFAULTS);
@@ -79,24 +83,22 @@ public final class Conversion {
                 throw new IllegalArgumentException(word + ": unknown; " + USAGE);
             }
         }
-        Layout layout = Layout.of(
-                path(values, "--manifests"),
-                path(values, "--data"),
-                path(values, "--node-data"),
-                path(values, "--tls"),
-                values.getOrDefault("--default-user", ""));
+        Layout layout = Layout.of(values);
+        String systemdVariables = values.getOrDefault("--systemd-variables", "");
+        if (arguments.get(0).equals("start")) {
+            Report report = new Report();
+            new StartCheck(layout, systemdVariables, report).beforeUpgrade(host);
+            return report.lines();
+        }
         Conversion conversion = new Conversion(layout, host);
         if (arguments.get(0).equals("adapt")) {
             conversion.adapt(flags.contains("--insecure"));
         } else {
             conversion.check(
                     flags.contains("--insecure") || Files.notExists(layout.authorities()), flags.contains("--resumed"));
+            new StartCheck(layout, systemdVariables, conversion.report).beforeConversion();
         }
         return conversion.report.lines();
-    }
-
-    private static Path path(Map<String, String> values, String option) {
-        return Path.of(values.getOrDefault(option, "")).toAbsolutePath().normalize();
     }
 
     private void check(boolean isInsecure, boolean isResumed) {

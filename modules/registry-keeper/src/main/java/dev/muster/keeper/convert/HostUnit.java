@@ -42,9 +42,6 @@ record HostUnit(Manifest manifest, Path file, MusterCall call, Optional<String> 
     }
 
     boolean namesRoot() {
-        return manifest.launch()
-                .user()
-                .filter(name -> name.equals("root") || name.equals("0"))
-                .isPresent();
+        return manifest.launch().user().filter(Layout::isRoot).isPresent();
     }
 }

@@ -5,16 +5,28 @@ import dev.muster.keeper.process.Account;
 import dev.muster.keeper.rights.ResolvedPath;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
  * The directories and users of a host. Immutable.
  *
+ * @param root the root directory, below which the files that start the keeper are
+ * @param programs the installation of the release that the host will use
  * @param services the user of units without {@code user}. Before the conversion it runs everything, so it is not trusted
  * @param servicesId empty if that user does not exist yet
  */
-record Layout(Path manifests, Path keeperData, Path nodeData, Path tls, String services, Optional<Integer> servicesId) {
+record Layout(
+        Path root,
+        Path programs,
+        Path manifests,
+        Path keeperData,
+        Path nodeData,
+        Path tls,
+        String services,
+        Optional<Integer> servicesId) {
     static final String NODE_USER = "muster-node";
     static final String BACKUP_USER = "muster-backup";
 
@@ -22,14 +34,30 @@ record Layout(Path manifests, Path keeperData, Path nodeData, Path tls, String s
     /** Matches no owner. */
     private static final int NO_USER = -2;
 
-    static Layout of(Path manifests, Path keeperData, Path nodeData, Path tls, String services) {
+    /** Takes the values of the options of {@link Conversion}. */
+    static Layout of(Map<String, String> options) {
+        Function<String, Path> path = option ->
+                Path.of(options.getOrDefault(option, "")).toAbsolutePath().normalize();
+        String services = options.getOrDefault("--default-user", "");
         Optional<Integer> id;
         try {
             id = Optional.of(Account.named(services).id());
         } catch (IOException unknown) {
             id = Optional.empty();
         }
-        return new Layout(manifests, keeperData, nodeData, tls, services, id);
+        return new Layout(
+                path.apply("--root"),
+                path.apply("--programs"),
+                path.apply("--manifests"),
+                path.apply("--data"),
+                path.apply("--node-data"),
+                path.apply("--tls"),
+                services,
+                id);
+    }
+
+    static boolean isRoot(String user) {
+        return user.equals("root") || user.equals("0");
     }
 
     Path authorities() {

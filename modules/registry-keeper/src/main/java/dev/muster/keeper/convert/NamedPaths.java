@@ -55,18 +55,22 @@ final class NamedPaths {
         return probe.isPresent() && probe.get().target() instanceof Manifest.Target.Exec exec ? exec.argv() : List.of();
     }
 
-    private void add(String key, List<String> texts) {
-        texts.stream()
+    /** Returns the parts of these texts that may be a path, and each whole text. */
+    static Stream<String> words(List<String> texts) {
+        return texts.stream()
                 .flatMap(text -> Stream.concat(SEPARATORS.splitAsStream(text), Stream.of(text)))
                 .map(word -> ATTACHED_OPTION.matcher(word).replaceFirst(""))
-                .filter(word -> !word.isEmpty())
-                .forEach(word -> {
-                    try {
-                        add(key, call.path(word));
-                    } catch (InvalidPathException noPath) {
-                        // The locale has no such character.
-                    }
-                });
+                .filter(word -> !word.isEmpty());
+    }
+
+    private void add(String key, List<String> texts) {
+        words(texts).forEach(word -> {
+            try {
+                add(key, call.path(word));
+            } catch (InvalidPathException noPath) {
+                // The locale has no such character.
+            }
+        });
     }
 
     private void add(String key, Path path) {

@@ -24,6 +24,10 @@ final class Report {
         }
     }
 
+    boolean hasProblems() {
+        return !problems.isEmpty();
+    }
+
     void note(String text) {
         facts.add("note " + printable(text));
     }

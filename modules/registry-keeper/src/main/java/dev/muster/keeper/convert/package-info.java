@@ -7,6 +7,9 @@
  * reports what would keep a unit from starting, and rewrites the manifests of node and backups. {@code KeyExposure}
  * finds the hosts that need it. During the restart, {@code muster tour hold} renews the former lease
  * ({@code LeaseHold}).
+ *
+ * <p>{@code StartCheck} examines how the host starts the keeper: before a conversion makes that start root's, and before
+ * each installation of a release.
  */
 @NullMarked
 package dev.muster.keeper.convert;

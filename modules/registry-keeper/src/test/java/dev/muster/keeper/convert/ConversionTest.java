@@ -276,6 +276,8 @@ final class ConversionTest {
     private List<String> convert(String... words) {
         List<String> arguments = new ArrayList<>(List.of(words));
         for (String option : List.of(
+                "--root=~",
+                "--programs=~",
                 "--manifests=~/keeper",
                 "--data=~/state",
                 "--node-data=~/node",

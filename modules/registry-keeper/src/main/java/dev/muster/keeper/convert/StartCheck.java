@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.convert;
+
+import dev.muster.config.FileProblem;
+import java.io.IOException;
+import java.nio.file.InvalidPathException;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.PatternSyntaxException;
+
+/** Checks that the next start of the keeper will work, and will give no other user the rights of root. Not thread-safe. */
+final class StartCheck {
+    private final Layout layout;
+    private final String systemdVariables;
+    private final Report report;
+
+    StartCheck(Layout layout, String systemdVariables, Report report) {
+        this.layout = layout;
+        this.systemdVariables = systemdVariables;
+        this.report = report;
+    }
+
+    /**
+     * Checks a host that keeps its users. The foreign files of a keeper that already runs as root are only notes, because refusing
+     * the upgrade would not close them. Root runs none of them for this check.
+     */
+    void beforeUpgrade(String host) {
+        read().ifPresent(start -> {
+            List<String> foreign = start.isRoot() ? RootFiles.findForeign(start, layout.services()) : List.of();
+            foreign.forEach(finding -> report.note("warning: " + finding));
+            JdkCheck jdks = new JdkCheck(layout, start, report);
+            jdks.testKeeper(foreign.isEmpty() ? start.user() : layout.services());
+            // An invalid manifest concerns only its unit, so it prevents no upgrade.
+            jdks.testUnits(UnitReader.read(layout, host, new Report()));
+            jdks.noteSkippedJdks();
+        });
+    }
+
+    /** Checks a host whose keeper will run as root. Root runs the launcher only if no problem is known. */
+    void beforeConversion() {
+        read().ifPresent(start -> {
+            RootFiles.findForeign(start, layout.services()).forEach(report::problem);
+            RootRestrictions.examine(start, layout, report);
+            if (!report.hasProblems()) {
+                new JdkCheck(layout, start, report).testKeeper("root");
+            }
+        });
+    }
+
+    private Optional<KeeperStart> read() {
+        String reason;
+        try {
+            return Optional.of(KeeperStart.read(layout, systemdVariables));
+        } catch (IOException e) {
+            reason = FileProblem.text(e);
+        } catch (InvalidPathException | PatternSyntaxException e) {
+            reason = e.getMessage();
+        }
+        report.problem("the files that start the keeper cannot be read: " + reason + "; correct that");
+        return Optional.empty();
+    }
+}
