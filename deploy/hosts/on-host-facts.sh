@@ -24,7 +24,7 @@ survey() {
   fi
   if [[ -n $packaged ]]; then
     echo "packaged yes"
-  elif [[ -e /opt/$release ]]; then
+  elif has_release; then
     echo "build $(cat "/opt/$release"/lib/registry-* | cksum)"
   fi
   if [[ -r $settings ]]; then

@@ -14,6 +14,7 @@ keep_services() {
     { grep -v '^[[:space:]]*MUSTER_ENDPOINTS=' "$environment" || true; echo "MUSTER_ENDPOINTS=$2"; } | put_environment
   fi
   update_service_variables
+  wait_for_disks
   if [[ $1 == always ]]; then
     use
     write_keeper_files
@@ -34,6 +35,7 @@ as_keeper() (
     value=$(variable "$name")
     if [[ -n $value ]]; then export "$name=$value"; fi
   done
+  require_protected "$programs" || exit
   exec "$programs/bin/muster" "$@" --endpoints "$(keeper_endpoints)"
 )
 
@@ -81,7 +83,10 @@ is_keeper_listed() {
 
 # Drains and stops all units, and ends the keeper.
 shut_down() {
-  if keeper_runs; then timeout 300 "$home/bin/muster" keeper shutdown >/dev/null; fi
+  if keeper_runs; then
+    require_protected "$home"
+    timeout 300 "$home/bin/muster" keeper shutdown >/dev/null
+  fi
   end_keeper
 }
 

@@ -22,7 +22,7 @@ put() {
 configure() {
   if is_new_node && ! [[ $home -ef $programs ]]; then use; fi
   write_settings "$@"
-  if [[ $home -ef $programs ]]; then write_units; fi
+  if [[ $home -ef $programs ]]; then write_units; else wait_for_disks; fi
 }
 
 # Whether this host has no node yet, or nothing that starts it. It may have a keeper for services, of any release.
@@ -121,6 +121,7 @@ exec runuser -u muster -- $home/bin/muster keeper run --daemon
 TEXT
   fi
   if has_own_users; then run_keeper_as_root; fi
+  wait_for_disks
 }
 
 # Writes the manifest, or corrects the one that exists: its probe has to follow the address and the port of the node, and

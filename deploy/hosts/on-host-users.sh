@@ -17,20 +17,15 @@ check_units() {
   if [[ -e $settings && $(words_of data) != /var/lib/muster ]]; then
     echo "problem the node has its data in $(words_of data) (expected: /var/lib/muster); move or mount the data there"
   fi
-  for file in /etc/muster "$manifests" "$tls" "$tls/environment" "$environment" "$settings" /etc/muster/start-keeper \
-    "$programs"/ "$programs"/bin/muster "$programs"/bin/launcher "$programs"/bin/launcher/* "$programs"/lib; do
+  for file in /etc/muster "$manifests" "$tls" "$tls/environment" "$environment" "$settings" /etc/muster/start-keeper /opt; do
     if [[ -e $file ]] && { [[ $(stat -L -c %U -- "$file") == muster ]] || runuser -u muster -- test -w "$file"; }; then
       echo "problem services can change $file (expected: only root); review it, and run: chown root $file; chmod go-w $file"
     fi
   done
   check_keeper_command
   if [[ -n $(variable MUSTER_TOKEN)$(variable MUSTER_TOKEN_FILE) ]]; then echo "keeper-token yes"; fi
-  if ! has_units && ! holds_data; then
-    echo "checked yes"
-    return
-  fi
   if has_own_users; then resumed=--resumed; fi
-  "$programs/bin/muster" keeper convert check ${resumed:+"$resumed"} </dev/null
+  convert check ${resumed:+"$resumed"}
 }
 
 has_units() { compgen -G "$manifests/*.yaml" >/dev/null || [[ -e $keeper_data/units ]]; }
@@ -134,6 +129,20 @@ TEXT
   fi
 }
 
+# Makes systemd start the keeper only when the data directories are mounted. StateDirectory implies that, but the drop-in
+# for root removes it. A file of its own, because operators edit that drop-in.
+wait_for_disks() {
+  local file=${keeper_drop_in%/*}/mounts.conf
+  if ! has_systemd || ! has_own_users || [[ -e $file ]]; then return; fi
+  mkdir -p "${file%/*}"
+  put 0644 "$file" <<TEXT
+# hosts.sh wrote this file. Add further disks that units need.
+[Unit]
+RequiresMountsFor=/var/lib/muster $keeper_data /var/lib/muster-nginx
+TEXT
+  systemctl daemon-reload
+}
+
 # Installs the certificates on standard input in place of the shared one and of tokens.
 replace_credentials() {
   local file
@@ -200,7 +209,7 @@ convert_units() {
   if [[ -e $settings ]]; then copy_in_place /var/lib/muster muster-node; fi
   while read -r _ _ folder; do hand_over "$folder" muster-backup; done < <(found backup)
   if ((${#units[@]} == 0)) && ! [[ -e $settings ]]; then return; fi
-  adapted=$("$programs/bin/muster" keeper convert adapt ${option:+"$option"})
+  adapted=$(convert adapt ${option:+"$option"})
   if grep '^problem ' <<<"$adapted" >&2; then return 1; fi
   if [[ -e $settings ]]; then write_manifest >/dev/null; fi
   if keeper_runs; then as_muster keeper apply >/dev/null; else restart_keeper >/dev/null; fi

@@ -79,9 +79,28 @@ as_muster() (
   elif [[ -z ${MUSTER_CERT:-} && $(tls_setting mode) == require ]]; then
     MUSTER_CACERT=$(tls_setting ca) MUSTER_CERT=$(tls_setting cert) MUSTER_KEY=$(tls_setting key)
   fi
-  if has_own_users || [[ -n ${operator:-} ]]; then exec "$programs/bin/muster" "$@"; fi
+  if has_own_users || [[ -n ${operator:-} ]]; then
+    require_protected "$programs" || exit
+    exec "$programs/bin/muster" "$@"
+  fi
   exec runuser -u muster -- "$programs/bin/muster" "$@"
 )
+
+# Runs a command of Muster as root, without a certificate.
+as_root() { require_protected "$programs" && "$programs/bin/muster" "$@"; }
+
+# Prints the first file of an installation that a user besides root can change, or why that is unknown.
+foreign_file_in() { find -L "$1/" ! -type l \( ! -user "$EUID" -o -perm /022 \) -print -quit 2>&1 || true; }
+
+# Fails unless root may run the programs of an installation.
+require_protected() {
+  local file remedy='"hosts.sh restart" installs a fresh copy'
+  file=$(foreign_file_in "$1")
+  [[ -n $file ]] || return 0
+  if [[ -n $packaged ]]; then remedy="delete $home, and reinstall the package"; fi
+  echo "root does not run $1, because another user can change $file (expected: only root); $remedy" >&2
+  return 1
+}
 
 # Runs a command of Muster that needs no certificate. usage: as_user USER ARGUMENT...
 as_user() { runuser -u "$1" -- "$programs/bin/muster" "${@:2}"; }
@@ -111,22 +130,65 @@ await() {
 
 # ---- files -----------------------------------------------------------------------------------------------------------
 
-# Unpacks the distribution from standard input to /opt/NAME, creates the user of services, and tests that this user can run
-# the programs. Does not change which release is in use: "use" does that.
+# Installs the distribution on standard input as /opt/NAME, creates the user of services, and tests that keeper and node can
+# run the programs. Prints warnings. Does not change which release is in use: "use" does that.
 install_programs() {
-  local folder=/opt/$release
   if [[ -z $packaged ]]; then
-    if ! [[ -e $folder ]]; then
-      rm -rf -- "/opt/.$release.new"
-      mkdir -- "/opt/.$release.new"
-      tar -x --no-same-owner -C "/opt/.$release.new"
-      mv -- "/opt/.$release.new" "$folder"
-    fi
+    has_release || unpack_release
     create_user muster /var/lib/muster
     if ! [[ -e $home ]]; then use; fi
+    warn_of_foreign_releases
   fi
   mkdir -p /etc/muster "$manifests"
+  # The package of another release may not have the check.
+  if [[ -z $packaged || $(installed_release) == "$release" ]]; then check_start; fi
   as_user muster version >/dev/null
+}
+
+# Whether this host has the release. A copy that others can change does not count, because they may have changed it.
+has_release() { [[ -e /opt/$release && -z $(foreign_file_in "/opt/$release") ]]; }
+
+# Sets the modes itself, in a directory that only root can enter: the operator's copy can have any.
+unpack_release() {
+  local folder=/opt/$release work=/opt/.$release.new
+  rm -rf -- "$work"
+  mkdir -m 0700 -- "$work"
+  mkdir -- "$work/new"
+  tar -x --no-same-owner -C "$work/new"
+  chmod -R a+rX,go-w,ug-s -- "$work/new"
+  if [[ -e $folder ]]; then
+    mv -T -- "$folder" "$work/old"
+    echo "warning: other users could change $folder, so it is replaced by a fresh copy. Programs that were started from it" \
+      "run on until \"hosts.sh restart\""
+  fi
+  mv -T -- "$work/new" "$folder"
+  rm -rf -- "$work"
+}
+
+# Only warns, because programs may still run from such a release, and this script has no copy of it.
+warn_of_foreign_releases() {
+  local folder
+  for folder in /opt/muster-[0-9]*; do
+    if [[ -e $folder/bin/muster && -n $(foreign_file_in "$folder") ]]; then
+      echo "warning: other users can change $folder (expected: only root); do not return to it, and delete it after \"hosts.sh restart\""
+    fi
+  done
+}
+
+# Fails if keeper, node or backups would find no JDK. Prints warnings.
+check_start() {
+  local findings
+  findings=$(convert start)
+  sed -n 's/^note //p' <<<"$findings"
+  sed -n 's/^problem //p' <<<"$findings" >&2
+  ! grep -q '^problem ' <<<"$findings"
+}
+
+# Runs a command of "muster keeper convert".
+convert() {
+  local variables=''
+  if has_systemd; then variables=$(systemctl show-environment) || return; fi
+  as_root keeper convert "$@" --programs="$programs" --systemd-variables="$variables" </dev/null
 }
 
 # The same for a cluster in which everything runs as that user.
@@ -151,6 +213,7 @@ has_aot_cache() {
 # A node may run meanwhile, so the training is the last to get a processor, and the first to end if memory runs out.
 create_aot_cache() {
   echo 1000 >/proc/self/oom_score_adj
+  require_protected "$programs"
   timeout 300 nice "$programs/bin/muster" archive || {
     echo "'$programs/bin/muster archive' has failed or taken more than 300 s; run it as root to see why" >&2
     return 1
@@ -235,15 +298,6 @@ install_certificates() {
   printf '%s\n' "MUSTER_CACERT=$tls/ca.pem" "MUSTER_CERT=$tls/keeper.pem" "MUSTER_KEY=$tls/keeper-key.pem" \
     >"$tls/environment"
   if has_own_users; then chmod 0600 "$tls/environment"; fi
-}
-
-# Runs the planner for a machine that has no JDK. Standard input is an archive with the planner and the facts.
-# usage: run_planner MAIN_CLASS
-run_planner() {
-  planner=$(mktemp -d) # Not local, because the trap runs at the end of the call.
-  trap 'rm -rf -- "$planner"' EXIT
-  tar -x --no-same-owner -C "$planner"
-  bash "$planner/bin/muster" java "$planner"/lib/*.jar "$1" <"$planner/facts"
 }
 
 # ---- network ---------------------------------------------------------------------------------------------------------

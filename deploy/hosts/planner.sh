@@ -72,27 +72,26 @@ collect_facts() {
     "services ${services[*]}" "backups ${backups[*]}" "start-empty $start_empty" "seconds $start" | record request -
 }
 
-# Writes the plan for the facts to $work/plan. If this machine cannot run the planner, as without a JDK, a host does.
+# Writes the plan for the facts to $work/plan. Only this machine plans, because a plan decides which host gets which key.
 make_plan() {
-  local host main=dev.muster.planner.PlannerMain jars=("$distribution"/lib/registry-planner-[0-9]*.jar)
-  if "$distribution/bin/muster" java "${jars[0]}" "$main" <"$work/facts" >"$work/plan" 2>"$work/plan.err"; then return; fi
-  for host in "${hosts[@]}"; do
-    if grep -qxF "survey $host answered" "$work/facts"; then
-      if on "$host" run_planner "$main" >"$work/plan" 2>"$work/$host.err" < <(tar -c -C "$work" facts \
-        -C "$distribution" bin/muster bin/launcher lib/registry-cli.classpath "lib/${jars[0]##*/}"); then return; fi
-    fi
-    echo "$host: $(errors_of "$host")" >>"$work/plan.err"
-  done
-  code=3 fail "neither this machine nor a host can run the planner: $(<"$work/plan.err")"
+  local jars=("$distribution"/lib/registry-planner-[0-9]*.jar)
+  if "$distribution/bin/muster" java "${jars[0]}" dev.muster.planner.PlannerMain <"$work/facts" >"$work/plan" 2>"$work/plan.err"; then
+    return
+  fi
+  cat -- "$work/plan.err" >&2
+  [[ -z $has_begun ]] || code=5 fail "the rest of the plan cannot be computed; when the cause is removed, run this command again"
+  code=3 fail "this machine cannot compute the plan, so nothing was changed (expected: a JDK 17 or newer on this machine). To install" \
+    "one, run \"apt install default-jre-headless\" on Debian and Ubuntu, or \"dnf install java-21-openjdk-headless\" on Red Hat"
 }
 
 # Carries out the command. A plan that ends with a question is continued by another one, which knows the answers.
 follow_plan() {
-  local lines line fields targets
+  local lines line fields targets has_begun=''
   if ((${#operands[@]} > 0)); then collect_service_facts; else collect_facts; fi
   while :; do
     make_plan
-    # A JVM prints its warnings to the same stream, and so may the login shell of a host.
+    has_begun=yes
+    # A JVM prints its warnings to the same stream.
     mapfile -t lines < <(grep -a $'^step_[a-z_]*\t' "$work/plan")
     ((${#lines[@]} > 0)) || fail "the planner has printed no steps: $(cat -- "$work/plan" "$work/plan.err")"
     for line in "${lines[@]}"; do

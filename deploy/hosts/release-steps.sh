@@ -77,7 +77,7 @@ step_ask_access() {
 
 # ---- lock ------------------------------------------------------------------------------------------------------------
 
-# A host holds the lock, because this machine may lack a JDK and a certificate. It ends with this script.
+# A host holds the lock, because this machine may lack a certificate. It ends with this script.
 step_lock() {
   local end=$((SECONDS + 180)) host=${targets[0]} ended
   : >"$work/lock"

@@ -97,6 +97,7 @@ install_release() {
   input=pack together "$1" -- "${targets[@]}"
   for host in "${failed[@]}"; do problems+=("$host: $release cannot be installed: $(errors_of "$host")"); done
   refuse "${problems[@]}"
+  report "${targets[@]}" >&2
   if [[ ${MUSTER_AOT_CACHE:-on} == on ]]; then create_caches; fi
 }
 
@@ -110,9 +111,9 @@ create_caches() {
   for host in "${failed[@]}"; do say "$host: continues without an AOT cache: $(errors_of "$host" | tail -n 1)"; done
 }
 
-# Prints the distribution for a host that does not have it. The user muster has to read it, whatever the umask here was.
+# Prints the distribution for a host that does not have it.
 pack() {
-  if [[ " ${needy[*]} " == *" $1 "* ]]; then tar -c --mode=a+rX -C "$distribution" .; fi
+  if [[ " ${needy[*]} " == *" $1 "* ]]; then tar -c --mode=a+rX,go-w -C "$distribution" .; fi
 }
 
 # Print the endpoints of the Raft port and of the HTTP port of a node. usage: raft_port CLIENT_ENDPOINT

@@ -44,7 +44,6 @@ final class HostsStepsIT {
                 if [[ -e $FOLDER/$2-tls/ca.pem ]]; then certificates_in "$FOLDER/$2-tls/ca.pem" | sed 's/^/authority /'; fi
                 cat "$FOLDER/$2"
                 ;;
-              run_planner*) unset JAVA_HOME; eval "$variables; $functions $call" ;;
               install_distribution*) [[ ! -e $FOLDER/packed ]] || tar -t -v >"$FOLDER/packed" ;;
               install_certificates*) mkdir -p "$FOLDER/$2-tls" && tar -x -C "$FOLDER/$2-tls" ;;
               reach*) cat "$FOLDER/closed" 2>/dev/null | grep -wFf <(tr ' ' '\\n' <<<"$call"); [[ ! -e $FOLDER/$2-broken ]] ;;
@@ -138,16 +137,22 @@ final class HostsStepsIT {
     }
 
     @Test
-    void machineWithoutJavaPlansOnAHost() throws Exception {
+    void hostThatDoesNotAnswerIsLeftOut() throws Exception {
         cluster("state listening");
         Files.delete(folder.resolve("alpha"));
-        variables.put("JAVA_HOME", folder.toString());
 
         assertThat(ends(5, "up alpha beta gamma"))
                 .contains("alpha does not answer and is left out: a banner\nconnect to host alpha", "2 nodes serve");
-        assertThat(calls("run_planner")).singleElement().asString().startsWith("beta ");
+    }
 
-        assertThat(ends(3, "up alpha")).contains("neither this machine nor a host", "no JDK", "No route to host");
+    @Test
+    void machineWithoutJavaOnlyAsks() throws Exception {
+        variables.put("JAVA_HOME", folder.toString());
+
+        assertThat(ends(3, "setup alpha beta gamma")).contains("no JDK 17 or newer found", "nothing was changed");
+
+        assertThat(calls("")).allMatch(call -> call.contains(" survey"));
+        assertThat(folder.resolve("tls")).doesNotExist();
     }
 
     @Test

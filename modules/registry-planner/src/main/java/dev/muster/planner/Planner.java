@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /**
  * Turns a command of hosts.sh and the facts of its hosts into steps. Nothing is changed before all hosts are validated.
  *
- * <p>Without a local JDK, the plan is computed on the first host that answers. The setting {@code peers} lists a host
+ * <p>The setting {@code peers} lists a host
  * by name if all hosts resolve that name to the same address, and otherwise by address. When a host for services gets a
  * node, {@code MUSTER_ENDPOINTS} in its {@code /etc/muster/environment} is commented out, unless the variable names all
  * members.

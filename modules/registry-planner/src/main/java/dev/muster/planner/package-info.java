@@ -3,7 +3,7 @@
  * The planner of {@code hosts.sh}: a pure function from a command and the facts of hosts to steps. The script collects the
  * facts and carries out the steps. Start with {@link dev.muster.planner.Planner}.
  *
- * <p>The package uses only the JDK, because a machine without Java sends just this jar to a host and plans there.
+ * <p>Only the operator's machine runs it. A host that could choose the steps could have any key sent to itself.
  *
  * <p>The script reaches the hosts over ssh, and {@code deploy/hosts/steps.sh} has its steps. {@code Membership} decides
  * which node runs where, {@code Certificates} and {@code Renewal} what is issued and trusted, and {@code Restarts} the
@@ -26,7 +26,7 @@
  * orchestrator.
  *
  * <p>Rejected: instructions only (many steps on each host); a playbook (for one tool only); decisions in bash (untyped,
- * slow to test); ssh from Java (needs a JDK on the operator's machine); a plan as shell code (text from hosts would run
+ * slow to test); a plan as shell code (text from hosts would run
  * beside the key of the CA).
  *
  * <h2>Where to change what</h2>
