@@ -63,9 +63,8 @@ final class JdkCheck {
             try (Stream<Path> entries = Files.list(layout.root().resolve(directory))) {
                 entries.filter(home -> Files.isRegularFile(home.resolve("lib/modules")))
                         .forEach(home -> ForeignControl.ofJdk(home)
-                                .ifPresent(reason ->
-                                        report.note("warning: the search for a JDK skips " + home + ", because "
-                                                + reason + "; " + ForeignControl.remedyForJdk(home))));
+                                .ifPresent(reason -> report.note("warning: the search for a JDK skips " + home
+                                        + ", because " + reason + "; " + ForeignControl.remedyForJdk(home))));
             } catch (IOException noDirectory) {
                 // The launcher finds no JDK there either.
             }
