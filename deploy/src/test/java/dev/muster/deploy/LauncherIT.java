@@ -89,6 +89,9 @@ final class LauncherIT {
                 .doesNotContain("-Xmx256m");
         assertThat(run(jdk("17.0.15"), Map.of(), "server").lines())
                 .doesNotContain("--sun-misc-unsafe-memory-access=allow");
+        String finalFields = "--enable-final-field-mutation=ALL-UNNAMED";
+        assertThat(run(jdk("26"), Map.of(), "server").lines()).contains(finalFields);
+        assertThat(run(jdk("25.0.1"), Map.of(), "server").lines()).doesNotContain(finalFields);
     }
 
     @Tag("integration")
