@@ -115,7 +115,7 @@ final class BudgetedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private void send(R message) {
         try {
             synchronized (sending) {
-                if (!isRefused) {
+                if (isOpen()) {
                     super.sendMessage(message);
                 }
             }
@@ -130,20 +130,26 @@ final class BudgetedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     @Override
     public void sendHeaders(Metadata headers) {
         synchronized (sending) {
-            if (!isRefused) {
+            if (isOpen()) {
                 super.sendHeaders(headers);
             }
         }
     }
 
+    /** Only the first status counts. An interceptor can close a call while its handler sends or closes on another thread. */
     @Override
     public void close(Status status, Metadata trailers) {
         synchronized (sending) {
-            if (!isRefused) {
+            if (isOpen()) {
                 isClosed = true;
                 super.close(status, trailers);
             }
         }
+    }
+
+    /** The caller holds {@link #sending}. */
+    private boolean isOpen() {
+        return !isRefused && !isClosed;
     }
 
     private void refuse(Error error) {

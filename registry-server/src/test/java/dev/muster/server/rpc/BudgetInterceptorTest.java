@@ -2,6 +2,7 @@
 package dev.muster.server.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -23,8 +24,11 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerCall;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
@@ -41,7 +45,11 @@ import org.junit.jupiter.api.Test;
 final class BudgetInterceptorTest {
     private static final int ANSWER_BYTES = 1 << 20;
     private static final LookupRequest REQUEST = LookupRequest.getDefaultInstance();
+    private static final MethodDescriptor<WatchRequest, WatchResponse> DENIED = WatchGrpc.getOpenMethod().toBuilder()
+            .setFullMethodName("test/Denied")
+            .build();
 
+    private final CompletableFuture<ServerCall<WatchRequest, WatchResponse>> closed = new CompletableFuture<>();
     private final AtomicLong nanos = new AtomicLong();
     private final MemoryBudget budget = new MemoryBudget(ANSWER_BYTES, nanos::get);
     private final List<ServerCall<?, ?>> disconnected = new CopyOnWriteArrayList<>();
@@ -72,6 +80,13 @@ final class BudgetInterceptorTest {
                     }
                 })
                 .addService(new WatchGrpc.WatchImplBase() {})
+                .addService(ServerServiceDefinition.builder("test")
+                        .addMethod(DENIED, (call, headers) -> {
+                            call.close(Status.PERMISSION_DENIED, new Metadata());
+                            closed.complete(call);
+                            return new ServerCall.Listener<>() {};
+                        })
+                        .build())
                 .build()
                 .start();
         channel = NettyChannelBuilder.forAddress(server.getListenSockets().get(0))
@@ -105,6 +120,20 @@ final class BudgetInterceptorTest {
         stalled.cancel("the connection is closed", null);
         await().until(() -> budget.used() == 0);
         assertThat(lookup().getInstancesCount()).isOne();
+        await().until(() -> budget.used() == 0);
+    }
+
+    /** The check of a request and a change of the access rules can both deny a watch. */
+    @Test
+    void aClosedCallIgnoresWhatItsHandlerStillDoes() throws Exception {
+        channel.newCall(DENIED, CallOptions.DEFAULT).start(new ClientCall.Listener<>() {}, new Metadata());
+        ServerCall<WatchRequest, WatchResponse> call = closed.get(Hang.SECONDS, TimeUnit.SECONDS);
+
+        assertThatNoException().isThrownBy(() -> {
+            call.sendHeaders(new Metadata());
+            call.sendMessage(WatchResponse.getDefaultInstance());
+            call.close(Status.PERMISSION_DENIED, new Metadata());
+        });
         await().until(() -> budget.used() == 0);
     }
 
