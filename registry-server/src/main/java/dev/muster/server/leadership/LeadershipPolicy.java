@@ -21,11 +21,18 @@ final class LeadershipPolicy {
     /** A leader that stays says so after this time, in which a successor usually appears. */
     static final Duration REPORT_AFTER = Duration.ofSeconds(3);
 
+    /** After an outage of this length, a transfer also tries members that only answer heartbeats: the pings may be what fails. */
+    static final Duration READY_WAIT = Duration.ofSeconds(5);
+
     /** A fault that has outlasted an election has to last this long before it causes the next one. */
     static final Duration INHERITED = Duration.ofMinutes(1);
 
     private static final Comparator<Member> FITTEST_FIRST =
             Comparator.comparing(Member::fitness, Fitness.FITTEST_FIRST);
+
+    /** A member that still catches up delays a transfer, and the fitness of one that has told none is a guess. */
+    private static final Comparator<Member> READY_FIRST =
+            Comparator.comparing(Member::contact).thenComparing(FITTEST_FIRST);
 
     private final String self;
     private final Map<StepDownReason, Evidence> present = new EnumMap<>(StepDownReason.class);
@@ -90,9 +97,9 @@ final class LeadershipPolicy {
         List<Member> candidates =
                 evidence.successors().map(names -> named(names, others)).orElseGet(() -> afterSelf(others));
         List<Member> fitter = candidates.stream()
-                .filter(member -> fault.needsElection() || member.contact() == Contact.READY)
+                .filter(member -> fault.needsElection() || mayTakeOver(member, fault, lasted))
                 .filter(member -> member.fitness().harm().compareTo(fault.harm()) < 0)
-                .sorted(FITTEST_FIRST)
+                .sorted(fault.needsElection() ? FITTEST_FIRST : READY_FIRST)
                 .toList();
         if (evidence.isInherited() && lasted.compareTo(INHERITED) < 0) {
             return new Decision.Stay(description, "an election has not helped");
@@ -111,24 +118,29 @@ final class LeadershipPolicy {
                 : new Decision.Transfer(fault, description, names(fitter));
     }
 
+    private static boolean mayTakeOver(Member member, StepDownReason fault, Duration lasted) {
+        return switch (member.contact()) {
+            case READY -> true;
+            case ANSWERS -> fault.harm() != Harm.SLOWS && lasted.compareTo(READY_WAIT) >= 0;
+            case SILENT -> false;
+        };
+    }
+
     /**
      * An operator or an election can return the leadership to a node in its backoff. Waiting would then prolong an outage that a member
-     * can end. That member must not even have a recent fault, or the leadership could circle.
+     * can end. That member must have told that it has not even a recent fault, or the leadership could circle.
      */
     private boolean endsAnOutage(StepDownReason fault, Member successor, long term, long now) {
         return fault.harm() != Harm.SLOWS
                 && !fault.needsElection()
+                && successor.contact() == Contact.READY
                 && successor.fitness().equals(Fitness.FIT)
                 && !memory(fault, now).hasTriedIn(term);
     }
 
     /** The successors for a forced transfer, the best first. Even an unfit member is better than none. */
     List<String> successors(List<Member> others) {
-        return names(afterSelf(others).stream()
-                .sorted(Comparator.comparing((Member member) -> member.contact() == Contact.SILENT)
-                        .thenComparing(FITTEST_FIRST)
-                        .thenComparing(Member::contact))
-                .toList());
+        return names(afterSelf(others).stream().sorted(READY_FIRST).toList());
     }
 
     /** The members that should not stand when a damaged log forces an election. */

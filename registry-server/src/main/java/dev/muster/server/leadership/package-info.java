@@ -44,19 +44,20 @@
  * <p>A shutdown, a removal and the request of an operator are further reasons. Each leads to a transfer, without a
  * backoff.
  *
- * <p>The reasons without a backoff are forced: the leader always steps down, and prefers the fittest member. The other
- * six follow these rules.
+ * <p>The reasons without a backoff are forced: the leader always steps down, and prefers a ready member, and among
+ * those the fittest. The other six follow these rules.
  *
  * <ol>
  *   <li><b>Each node tells its fitness</b> in the answer to the ping that the others send once a second
  *       ({@code leader_faults} in its status).
  *   <li><b>The successor has to be fitter:</b> its worst fault does less harm than the fault of the leader. Without
  *       such a member the leader stays, and reports {@code LEADER_STALLED} after 3 s. A transfer also needs a member
- *       that is ready, and has told its fitness in this term.
+ *       that is ready, and has told its fitness in this term. If the fault has stopped writes for 5 s, it also tries
+ *       a member that only answers heartbeats.
  *   <li><b>Each step-down begins a backoff,</b> even if the transfer fails. During the backoff the node counts as
  *       unfit, because some faults show only while a node leads, and it does not step down for that fault again. The
  *       backoff doubles each time. If the node leads a later term all the same, it does not wait with a transfer that
- *       ends an outage, provided that the successor has no fault, and has had none recently.
+ *       ends an outage, provided that the successor is ready, has no fault, and has had none recently.
  *   <li><b>Among equally fit members, the leader prefers one without a recent fault.</b> A node forgets a fault, and
  *       its backoff, when the fault has not shown for 30 minutes plus one backoff. A client port that the leader cannot
  *       reach counts like a recent fault.
@@ -80,7 +81,8 @@
  * <h2>Earlier releases</h2>
  *
  * <p>Nodes up to 0.6.0 tell no fitness, and count as fit unless they are degraded. They do not abstain on request. As
- * leaders they choose successors by their own rules, and report no reason.
+ * leaders they choose successors by their own rules, and report no reason. Nodes of 0.7.0 send no term with the request
+ * to abstain, and ignore the term that they receive.
  */
 @NullMarked
 package dev.muster.server.leadership;

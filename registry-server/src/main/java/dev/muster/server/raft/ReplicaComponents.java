@@ -188,7 +188,7 @@ final class ReplicaComponents {
         this.division = server.getDivision(groupId);
         this.admin = new GroupAdmin(server, division, leadership, listeners, addresses, timeouts);
         this.members = new MemberReplies(node, leadership, confirmations, admin, timeouts);
-        this.pings = new MemberGossip(connector, members::others);
+        this.pings = new MemberGossip(connector, members::others, System::nanoTime);
         RatisLeader leader = new RatisLeader(division.getInfo(), admin, members, pings, timeouts);
         listeners.add(leader);
         this.controller =

@@ -74,6 +74,40 @@ final class LeadershipControllerTest implements LeadershipController.Raft {
     }
 
     @Test
+    void outageThatLastsAlsoTriesMembersThatOnlyAnswerHeartbeats() {
+        others = List.of(new Member("n1", Contact.ANSWERS, Fitness.FIT, 0), new Member("n3", Contact.SILENT, Fitness.FIT, 0));
+        observe(SLOW_DISK, Duration.ofMinutes(1));
+        observe(LOW_DISK_SPACE, LeadershipPolicy.READY_WAIT);
+        assertThat(actions).isEmpty();
+
+        observe(LOW_DISK_SPACE, SECOND);
+        assertThat(actions).containsExactly("transfer to [n1]");
+    }
+
+    /** All disks may be full, while no ping tells that. */
+    @Test
+    void memberThatHasToldNoFitnessEndsNoBackoff() {
+        others = List.of(new Member("n1", Contact.ANSWERS, Fitness.FIT, 0));
+        transfer = CompletableFuture.completedFuture(null);
+        for (long next = 8; next < 108; next++) {
+            term = OptionalLong.of(next);
+            observe(LOW_DISK_SPACE, Duration.ofSeconds(10));
+        }
+        assertThat(actions).hasSize(8);
+    }
+
+    @Test
+    void shutdownPrefersAReadyMemberWithAnEarlierFaultToOneThatCatchesUp() {
+        others = List.of(
+                new Member("n1", Contact.READY, new Fitness(List.of(), List.of(LOST_QUORUM.label())), 0),
+                new Member("n3", Contact.ANSWERS, Fitness.FIT, 0));
+
+        var unused = controller.handOver(SHUTDOWN, "", node -> true);
+
+        assertThat(actions).containsExactly("transfer to [n1, n3]");
+    }
+
+    @Test
     void failingTransfersBecomeRare() {
         transfer = CompletableFuture.failedFuture(new IllegalStateException("n3 lags"));
         observe(LOW_DISK_SPACE, Duration.ofSeconds(1_000));

@@ -38,13 +38,13 @@ public record PeerViews(
             Runnable abstain,
             ReplicaListener listener) {
         port.answerPings(PingTopic.ABSTAIN, content -> {
-            abstain.run();
+            if (content.length == 0 || concernsCurrentTerm(content)) {
+                abstain.run();
+            }
             return new byte[0];
         });
         port.answerPings(PingTopic.TURN, content -> {
-            boolean isGranted = content.length == Long.BYTES
-                    && division.getInfo().getCurrentTerm() <= Longs.fromByteArray(content)
-                    && turns.grantTurn();
+            boolean isGranted = concernsCurrentTerm(content) && turns.grantTurn();
             return new byte[isGranted ? 0 : 1];
         });
         port.answerPings(PingTopic.VIEW, content -> own(silence).toByteArray());
@@ -64,6 +64,11 @@ public record PeerViews(
             listener.onRestartNotice(RestartNotice.parseFrom(content));
             return new byte[0];
         });
+    }
+
+    /** A request that arrives after the end of its term must not affect a later election. */
+    private boolean concernsCurrentTerm(byte[] term) {
+        return term.length == Long.BYTES && division.getInfo().getCurrentTerm() <= Longs.fromByteArray(term);
     }
 
     private PeerView own(SilentLeader silence) {

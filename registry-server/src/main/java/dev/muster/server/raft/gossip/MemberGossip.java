@@ -11,11 +11,13 @@ import dev.muster.server.raft.transport.PeerConnector;
 import dev.muster.server.raft.transport.PingTopic;
 import dev.muster.server.replica.Peer;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -45,6 +47,9 @@ public final class MemberGossip implements AutoCloseable {
     /** A timeout discards connections, and new TLS handshakes would add to the congestion. */
     private static final Duration CONGESTION_TIMEOUT = Duration.ofSeconds(8);
 
+    /** A member whose last answer is older is also asked on an open connection. */
+    static final Duration OVERDUE = Duration.ofSeconds(2);
+
     /** The answer to a ping that was sent at this monotonic time. */
     public record Answer(long sent, PingReply reply) {}
 
@@ -54,6 +59,10 @@ public final class MemberGossip implements AutoCloseable {
     @GuardedBy("this")
     private long connectsUntil;
 
+    @GuardedBy("this")
+    private final Map<Peer, CompletableFuture<PingReply>> overduePings = new HashMap<>();
+
+    private final LongSupplier nanos;
     private final RaftPortPinger ports;
 
     /** A large ping that is lost blocks its connection, so it must not use those that elections need. */
@@ -65,7 +74,8 @@ public final class MemberGossip implements AutoCloseable {
     private final Map<Peer, CompletableFuture<PingReply>> newest = new ConcurrentHashMap<>();
     private final Map<Peer, Answer> answers = new ConcurrentHashMap<>();
 
-    public MemberGossip(PeerConnector connector, Supplier<List<Peer>> others) {
+    public MemberGossip(PeerConnector connector, Supplier<List<Peer>> others, LongSupplier nanos) {
+        this.nanos = nanos;
         this.ports = new RaftPortPinger(connector);
         this.largeConnections = new PeerConnector(connector.security());
         this.largePings = new RaftPortPinger(largeConnections);
@@ -77,6 +87,7 @@ public final class MemberGossip implements AutoCloseable {
         List<Peer> members = others.get();
         newest.keySet().retainAll(members);
         answers.keySet().retainAll(members);
+        overduePings.keySet().retainAll(members);
         runs++;
         reached = newest.entrySet().stream()
                 .filter(ping -> wasAnswered(ping.getValue()))
@@ -92,13 +103,32 @@ public final class MemberGossip implements AutoCloseable {
                     return last;
                 }
                 return remember(
-                        peer, System.nanoTime(), connects ? connectAndPing(peer) : ports.ping(peer.raftAddress()));
+                        peer, nanos.getAsLong(), connects ? connectAndPing(peer) : ports.ping(peer.raftAddress()));
             });
+            pingIfOverdue(member);
+        }
+    }
+
+    /**
+     * An ordinary ping also tests new connections, and fails if a firewall, the name service or a lack of file descriptors prevents them.
+     * A leader still has to know the health of the member, because a transfer works on the open connections.
+     */
+    @GuardedBy("this")
+    private void pingIfOverdue(Peer member) {
+        long now = nanos.getAsLong();
+        CompletableFuture<PingReply> last = overduePings.get(member);
+        boolean isRecent = lastAnswer(member)
+                .filter(answer -> now - answer.sent() < OVERDUE.toNanos())
+                .isPresent();
+        if (!isRecent && (last == null || last.isDone())) {
+            ports.pingIfConnected(member.raftAddress())
+                    .ifPresent(ping -> overduePings.put(member, remember(member, now, ping)));
         }
     }
 
     private CompletableFuture<PingReply> remember(Peer member, long sent, CompletableFuture<PingReply> ping) {
-        var unused = ping.thenAccept(reply -> answers.put(member, new Answer(sent, reply)));
+        var unused = ping.thenAccept(reply -> answers.merge(
+                member, new Answer(sent, reply), (known, added) -> sent - known.sent() < 0 ? known : added));
         return ping;
     }
 
@@ -151,9 +181,9 @@ public final class MemberGossip implements AutoCloseable {
         }
     }
 
-    /** The request may be lost. */
-    public void askToAbstain(Peer member) {
-        var unused = ports.ask(member.raftAddress(), PingTopic.ABSTAIN, new byte[0], CONGESTION_TIMEOUT);
+    /** Asks the member not to stand in the election that ends this term. The request may be lost, or be late. */
+    public CompletableFuture<?> askToAbstain(Peer member, long term) {
+        return ports.ask(member.raftAddress(), PingTopic.ABSTAIN, Longs.toByteArray(term), CONGESTION_TIMEOUT);
     }
 
     public void tellOfCongestion() {

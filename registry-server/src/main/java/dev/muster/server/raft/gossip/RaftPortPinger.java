@@ -53,6 +53,12 @@ public final class RaftPortPinger implements AutoCloseable {
         return start(address, true);
     }
 
+    /** Like {@link #ping}, but needs no new connection, and adds none. Empty if no idle connection is open. */
+    Optional<CompletableFuture<PingReply>> pingIfConnected(String address) {
+        InetSocketAddress member = PeerLinkFactory.parseAddress(address);
+        return connector.hasIdle(member) ? Optional.of(run(() -> askHealth(member, Duration.ZERO))) : Optional.empty();
+    }
+
     /** Sends a ping of any topic. The answer is empty if the node does not know the topic. */
     CompletableFuture<Optional<byte[]>> ask(String address, PingTopic topic, byte[] content, Duration timeout) {
         return run(() -> exchange(PeerLinkFactory.parseAddress(address), topic, content, (int) timeout.toMillis()));
@@ -98,14 +104,10 @@ public final class RaftPortPinger implements AutoCloseable {
                 probe.connect(new InetSocketAddress(address.getHostString(), address.getPort()), TIMEOUT_MILLIS);
             }
         }
-        long connected = System.nanoTime();
         try {
-            Optional<byte[]> health = exchange(address, PingTopic.HEALTH, new byte[0], TIMEOUT_MILLIS);
-            Duration roundTrip = Duration.ofNanos(Math.max(connected - start, System.nanoTime() - connected));
+            PingReply reply = askHealth(address, Duration.ofNanos(System.nanoTime() - start));
             connector.replenish(address, TIMEOUT_MILLIS);
-            return new PingReply(
-                    roundTrip,
-                    health.isPresent() ? Optional.of(StatusResponse.parseFrom(health.get())) : Optional.empty());
+            return reply;
         } catch (SocketTimeoutException silence) {
             throw connects
                     ? new IOException(
@@ -113,6 +115,14 @@ public final class RaftPortPinger implements AutoCloseable {
                             silence)
                     : silence;
         }
+    }
+
+    private PingReply askHealth(InetSocketAddress address, Duration connectTime) throws IOException {
+        long start = System.nanoTime();
+        Optional<byte[]> health = exchange(address, PingTopic.HEALTH, new byte[0], TIMEOUT_MILLIS);
+        return new PingReply(
+                Duration.ofNanos(Math.max(connectTime.toNanos(), System.nanoTime() - start)),
+                health.isPresent() ? Optional.of(StatusResponse.parseFrom(health.get())) : Optional.empty());
     }
 
     /** Does not wait for running pings; they end after their timeout at the latest. */

@@ -102,9 +102,11 @@ public final class RatisLeader implements LeadershipController.Raft, ReplicaList
 
     @Override
     public void stepDown(List<String> abstainers) {
-        members.others().stream()
-                .filter(peer -> abstainers.contains(peer.node()))
-                .forEach(pings::askToAbstain);
+        for (Peer member : members.others()) {
+            if (abstainers.contains(member.node())) {
+                var unused = pings.askToAbstain(member, info.getCurrentTerm());
+            }
+        }
         admin.stepDown();
     }
 }

@@ -64,6 +64,11 @@ public final class PeerConnector implements Closeable {
                 || connections.stream().allMatch(connection -> connection.ageNanos() > RENEWAL_NANOS);
     }
 
+    /** Whether a link to this address would find an idle connection. */
+    public synchronized boolean hasIdle(InetSocketAddress address) {
+        return !idleTo(address).isEmpty();
+    }
+
     /** Removes and returns an idle connection to this address; null if there is none. It may have ended meanwhile. */
     synchronized @Nullable Connection takeIdle(InetSocketAddress address) {
         return idleTo(address).poll();

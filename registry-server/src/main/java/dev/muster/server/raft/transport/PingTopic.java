@@ -15,7 +15,7 @@ public enum PingTopic {
     PORT_COMPLAINT("port"),
     /** Tells a {@code RestartNotice}. */
     RESTART("restart"),
-    /** Asks a follower to leave the next election to a fitter one. */
+    /** Asks a follower to leave the election after a term, given in eight bytes, to a fitter one. Release 0.7.0 gives no term. */
     ABSTAIN("abstain"),
 
     /** Tells that messages of the leader arrive slowly. With a content, the sender has better links. */
