@@ -78,7 +78,7 @@ groups:
         labels: {severity: critical}
         annotations:
           manual: docs/operating/network.md#find-the-fault
-          summary: "The leader {{ $labels.instance }} ({{ $labels.job }}) commits nothing, so writes wait."
+          summary: "The leader {{ $labels.instance }} ({{ $labels.job }}) commits nothing, so writes fail."
           description: "'muster status' names the likely cause. Start missing nodes, and check the disks and the links of the followers."
 
       - alert: MusterLinkFault

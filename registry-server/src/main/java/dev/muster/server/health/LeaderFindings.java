@@ -29,10 +29,9 @@ record LeaderFindings(String self, CommitStall commits, Optional<String> clientP
             warnings.add(CommitStall.describe(self, commits.stalled()));
         }
         if (commits.waited().compareTo(SLOW_COMMIT) >= 0) {
-            warnings.add(
-                    "writes wait: the leader has committed nothing for "
-                            + commits.waited().toSeconds()
-                            + " s; likely cause: the disks of the followers, or the links to their Raft ports, are slow or faulty");
+            warnings.add("writes wait: the leader has committed nothing for "
+                    + commits.waited().toSeconds()
+                    + " s; likely cause: the disks of the nodes, or the links to their Raft ports, are slow or faulty");
         }
         return warnings;
     }

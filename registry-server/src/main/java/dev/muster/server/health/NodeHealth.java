@@ -52,7 +52,9 @@ public final class NodeHealth {
 
     /** Why clients should use another node although this one serves; empty if they need not. */
     public String degradedBecause() {
-        return degraded.isEmpty() ? stalled : degraded;
+        String commits = stalled;
+        String self = degraded;
+        return commits.isEmpty() || self.isEmpty() ? commits + self : commits + "; " + self;
     }
 
     /** Sets why this node cannot commit as the leader, which degrades it, too. */

@@ -102,9 +102,9 @@ public final class LeadershipController {
     }
 
     private synchronized Optional<Decision> decide(long term, List<Member> others) {
-        return runningTransfers > 0 || others.isEmpty()
-                ? Optional.empty()
-                : policy.decide(term, others, nanos.getAsLong());
+        // A transfer that never ends must not prevent the election that stalled commits need.
+        boolean awaitsTransfer = runningTransfers > 0 && !policy.has(StepDownReason.STALLED_COMMITS);
+        return awaitsTransfer || others.isEmpty() ? Optional.empty() : policy.decide(term, others, nanos.getAsLong());
     }
 
     private void act(long term, Decision decision) {

@@ -51,6 +51,10 @@ final class LeadershipPolicy {
         present.remove(fault);
     }
 
+    boolean has(StepDownReason fault) {
+        return present.containsKey(fault);
+    }
+
     /** Notes a forced step-down. If a fault has forced it, other leaders prefer other successors for some time. */
     void onForced(StepDownReason reason, long now) {
         if (reason.harm() != Harm.NONE) {

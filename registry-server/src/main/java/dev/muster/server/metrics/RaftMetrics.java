@@ -43,7 +43,7 @@ public final class RaftMetrics {
                 "peer");
         this.commitWait = factory.gauge(
                 "muster_raft_commit_wait_seconds",
-                "For how long log entries have waited on this leader without any commit. 0 on other nodes.");
+                "For how long writes have waited or failed on this leader without any commit. 0 on other nodes.");
         factory.gauge(
                 "muster_link_fault",
                 "Whether this traffic does not reach another member, while other traffic does.",

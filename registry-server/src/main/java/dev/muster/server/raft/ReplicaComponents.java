@@ -206,6 +206,7 @@ final class ReplicaComponents {
                 division,
                 leadership,
                 watchdog,
+                groupCommit,
                 commits,
                 timeouts.congestion(),
                 new CongestedLeader(node, options.electionTimeoutMax(), timeouts.congestion(), System::nanoTime),

@@ -75,7 +75,8 @@ final class LeadershipControllerTest implements LeadershipController.Raft {
 
     @Test
     void outageThatLastsAlsoTriesMembersThatOnlyAnswerHeartbeats() {
-        others = List.of(new Member("n1", Contact.ANSWERS, Fitness.FIT, 0), new Member("n3", Contact.SILENT, Fitness.FIT, 0));
+        others = List.of(
+                new Member("n1", Contact.ANSWERS, Fitness.FIT, 0), new Member("n3", Contact.SILENT, Fitness.FIT, 0));
         observe(SLOW_DISK, Duration.ofMinutes(1));
         observe(LOW_DISK_SPACE, LeadershipPolicy.READY_WAIT);
         assertThat(actions).isEmpty();
@@ -168,6 +169,14 @@ final class LeadershipControllerTest implements LeadershipController.Raft {
         assertAbstainsFor(LeadershipController.OWN_ABSTENTION);
         controller.onAskedToAbstain();
         assertAbstainsFor(LeadershipController.REQUESTED_ABSTENTION);
+    }
+
+    @Test
+    void transferThatNeverEndsDoesNotPreventAnElectionForStalledCommits() {
+        observe(LOW_DISK_SPACE, Duration.ofMinutes(1));
+        observe(STALLED_COMMITS, SECOND);
+
+        assertThat(actions).containsExactly("transfer to [n3, n1]", "step down, [] abstain");
     }
 
     @Test

@@ -12,6 +12,7 @@ import dev.muster.core.log.MalformedEntryException;
 import dev.muster.internal.v1.Command;
 import dev.muster.server.raft.log.Batch;
 import dev.muster.server.raft.log.GroupCommit;
+import dev.muster.server.raft.log.OpenWrites;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.v1.Instance;
 import dev.muster.v1.Reason;
@@ -62,6 +63,27 @@ final class GroupCommitTest {
         assertThat(appenders).containsExactly(Thread.currentThread());
         assertThat(commands(appended.get(0)).get(0).getStamp().getTerm()).isEqualTo(5);
         assertThat(commands(appended.get(0)).get(0).getStamp().getTimeMillis()).isEqualTo(77);
+    }
+
+    @Test
+    void refusalIsProbedUntilACommandIsCommitted() {
+        commit.open(5);
+        commit.probeAfterFailure();
+        assertThat(commit.openWrites()).isEqualTo(OpenWrites.NONE);
+        submit(1);
+        assertThat(commit.openWrites()).isEqualTo(OpenWrites.WAITING);
+
+        answers.get(0).complete(notLeader());
+        commit.probeAfterFailure();
+        commit.probeAfterFailure();
+        await().until(() -> answers.size() == 2);
+        assertThat(commands(appended.get(1))).singleElement().matches(Command::hasBarrier);
+        assertThat(commit.openWrites()).isEqualTo(OpenWrites.REFUSED);
+
+        answers.get(1).complete(null);
+        await().until(() -> commit.openWrites() == OpenWrites.NONE);
+        commit.probeAfterFailure();
+        assertThat(commit.openWrites()).isEqualTo(OpenWrites.NONE);
     }
 
     @Test

@@ -4,6 +4,8 @@ package dev.muster.server.raft.leader;
 import dev.muster.server.leadership.LeadershipController;
 import dev.muster.server.leadership.StepDownReason;
 import dev.muster.server.raft.gossip.MemberGossip;
+import dev.muster.server.raft.log.GroupCommit;
+import dev.muster.server.raft.log.OpenWrites;
 import dev.muster.server.raft.replication.CommitProgress;
 import dev.muster.server.raft.replication.LeaderConfirmations;
 import dev.muster.server.raft.timeout.Congestion;
@@ -21,6 +23,7 @@ public record LeaderChecks(
         RaftServer.Division division,
         LeadershipTracker leadership,
         ReplicaWatchdog watchdog,
+        GroupCommit groupCommit,
         CommitProgress commits,
         Congestion congestion,
         CongestedLeader congestedLeader,
@@ -47,11 +50,29 @@ public record LeaderChecks(
 
     private void checkAsLeader() {
         RaftLog log = division.getRaftLog();
-        controller.observe(
-                StepDownReason.STALLED_COMMITS,
-                commits.check(log.getLastCommittedIndex(), log.getFlushIndex(), members::followers));
+        CommitProgress.Log indexes = new CommitProgress.Log(
+                division.getInfo().getLastAppliedIndex(),
+                log.getLastCommittedIndex(),
+                log.getFlushIndex(),
+                lastAppended(log));
+        boolean hasTermStarted = leadership.current().leads();
+        if (hasTermStarted) {
+            groupCommit.probeAfterFailure();
+        }
+        // Until the first command of the term is applied, all writes wait for it.
+        OpenWrites writes = hasTermStarted ? groupCommit.openWrites() : OpenWrites.WAITING;
+        controller.observe(StepDownReason.STALLED_COMMITS, commits.check(indexes, writes, members::followers));
         controller.observe(
                 StepDownReason.CONGESTION, congestedLeader.check(confirmations::unconfirmedNanos, members::followers));
+    }
+
+    /** Ratis closes the log of a leader that has removed itself, at any time. {@link ReplicaWatchdog} then ends the node. */
+    private static long lastAppended(RaftLog log) {
+        try {
+            return log.getNextIndex() - 1;
+        } catch (IllegalStateException closed) {
+            return log.getFlushIndex();
+        }
     }
 
     private void shareCongestion() {

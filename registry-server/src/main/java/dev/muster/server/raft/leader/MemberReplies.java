@@ -50,13 +50,9 @@ public final class MemberReplies {
         Set<RaftPeerId> confirmed =
                 contact.confirmedSince(System.nanoTime() - timeouts.max().toNanos());
         return others().stream()
-                .map(peer -> new CommitProgress.Follower(peer, confirmed.contains(idOf(peer))))
+                .map(peer -> new CommitProgress.Follower(
+                        peer, confirmed.contains(idOf(peer)), contact.matchIndex(idOf(peer))))
                 .toList();
-    }
-
-    /** The last entry that the member has confirmed to this leader. */
-    long matchIndex(Peer member) {
-        return contact.matchIndex(idOf(member));
     }
 
     /**

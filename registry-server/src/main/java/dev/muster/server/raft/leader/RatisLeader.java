@@ -72,7 +72,7 @@ public final class RatisLeader implements LeadershipController.Raft, ReplicaList
         Fitness fitness = answer.flatMap(last -> last.reply().health())
                 .map(RatisLeader::fitness)
                 .orElse(Fitness.FIT);
-        return new Member(peer.node(), contact, fitness, members.matchIndex(peer));
+        return new Member(peer.node(), contact, fitness, follower.matchIndex());
     }
 
     /** The answers of releases before 0.5.0 have no health. */

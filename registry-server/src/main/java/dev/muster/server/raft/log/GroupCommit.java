@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import dev.muster.core.Limits;
 import dev.muster.core.apply.CommandResult;
 import dev.muster.core.log.EntryCodec;
+import dev.muster.internal.v1.Barrier;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Stamp;
 import dev.muster.server.raft.background.BackgroundTasks;
@@ -79,6 +80,9 @@ public final class GroupCommit implements AutoCloseable {
     @GuardedBy("this")
     private boolean stopped;
 
+    @GuardedBy("this")
+    private boolean hasLastEntryFailed;
+
     public GroupCommit(
             String clusterId, String groupId, Log log, LongSupplier wallClockMillis, ReplicaException closedError) {
         this.clusterId = clusterId;
@@ -106,6 +110,7 @@ public final class GroupCommit implements AutoCloseable {
         List<Batch.PendingCommand> rejected;
         synchronized (this) {
             term = -1;
+            hasLastEntryFailed = false;
             closedError = error;
             rejected = List.copyOf(queue);
             queue.clear();
@@ -126,6 +131,31 @@ public final class GroupCommit implements AutoCloseable {
                 commands.stream().map(this::enqueue).toList();
         appendQueued();
         return outcomes;
+    }
+
+    public synchronized OpenWrites openWrites() {
+        if (hasLastEntryFailed) {
+            return OpenWrites.REFUSED;
+        }
+        return isIdle() ? OpenWrites.NONE : OpenWrites.WAITING;
+    }
+
+    /**
+     * Submits a command without effect if the last entry has failed and no other write follows. Its outcome tells a short refusal from a
+     * lasting one. Does not wait for the log.
+     */
+    public synchronized void probeAfterFailure() {
+        if (hasLastEntryFailed && isIdle()) {
+            var unused = enqueue(Command.newBuilder()
+                    .setBarrier(Barrier.getDefaultInstance())
+                    .build());
+            committer.execute(this::appendQueued);
+        }
+    }
+
+    @GuardedBy("this")
+    private boolean isIdle() {
+        return inFlight == 0 && queue.isEmpty();
     }
 
     private CompletableFuture<CommandResult> enqueue(Command command) {
@@ -252,6 +282,7 @@ public final class GroupCommit implements AutoCloseable {
         boolean more;
         synchronized (this) {
             inFlight--;
+            hasLastEntryFailed = term >= 0 && (failure != null || thrown != null);
             more = isEntryDue();
         }
         if (more) {

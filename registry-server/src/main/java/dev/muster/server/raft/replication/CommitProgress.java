@@ -2,6 +2,7 @@
 package dev.muster.server.raft.replication;
 
 import dev.muster.server.leadership.Evidence;
+import dev.muster.server.raft.log.OpenWrites;
 import dev.muster.server.raft.timeout.ElectionTimeouts;
 import dev.muster.server.raft.transport.PeerAddresses;
 import dev.muster.server.replica.Peer;
@@ -15,29 +16,39 @@ import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * Detects that the entries of a leader reach no majority. A step-down helps only if the other members can elect one of them: a leader that
+ * Detects that a leader cannot commit: its entries reach no majority, or its writes have no result for any other reason. A step-down helps only if the other members can elect one of them: a leader that
  * cannot commit still serves reads and renewals, which it could not in a new term.
  *
  * <p>One thread runs {@link #check}; the other methods are thread-safe.
  */
 public final class CommitProgress {
-    /** Another member, and whether it answers heartbeats. */
-    public record Follower(Peer peer, boolean answers) {}
+    /** Writes without any progress for this many election timeouts are a fault. A failed transfer refuses them for two. */
+    static final int PATIENCE = 5;
+
+    /** Another member, whether it answers heartbeats, and the last entry that it has confirmed. */
+    public record Follower(Peer peer, boolean answers, long matchIndex) {}
+
+    /** The indexes of the last entries that the leader has applied, committed, made durable and appended. */
+    public record Log(long applied, long committed, long durable, long appended) {}
 
     private final String self;
     private final ElectionTimeouts timeouts;
     private final LongSupplier nanos;
     private final Map<RaftPeerId, EntryFlow> flows = new ConcurrentHashMap<>();
 
-    private long lastCommitted = -1;
-    private long lastProgress;
+    private Log lastLog = new Log(-1, -1, -1, -1);
+    private long lastMatchSum;
+    private long lastCheck;
+    private long lastCommit;
+    private long nanosWithoutProgress;
     private volatile CommitStall stall = CommitStall.NONE;
 
     public CommitProgress(String self, ElectionTimeouts timeouts, LongSupplier nanos) {
         this.self = self;
         this.timeouts = timeouts;
         this.nanos = nanos;
-        this.lastProgress = nanos.getAsLong();
+        this.lastCheck = nanos.getAsLong();
+        this.lastCommit = lastCheck;
     }
 
     /** Returns the flow for a new appender. */
@@ -49,32 +60,74 @@ public final class CommitProgress {
 
     /** Called in place of {@link #check} while this node does not lead. */
     public void onFollowing() {
-        lastProgress = nanos.getAsLong();
+        lastCheck = nanos.getAsLong();
+        lastCommit = lastCheck;
+        nanosWithoutProgress = 0;
         stall = CommitStall.NONE;
     }
 
-    /** Returns evidence if the leader cannot commit. The numbers are the indexes of its last committed and its last entry. */
-    public Optional<Evidence> check(long committed, long last, Supplier<List<Follower>> others) {
+    /** Returns evidence if the leader cannot commit. */
+    public Optional<Evidence> check(Log log, OpenWrites writes, Supplier<List<Follower>> others) {
         long now = nanos.getAsLong();
-        if (committed != lastCommitted || committed >= last) {
-            lastCommitted = committed;
-            lastProgress = now;
+        boolean isSettled = writes == OpenWrites.NONE && log.committed() >= log.durable();
+        if (isSettled || log.committed() != lastLog.committed()) {
+            lastCommit = now;
         }
-        List<Follower> followers = flows.values().stream().anyMatch(EntryFlow::isStalled) ? others.get() : List.of();
+        Duration waited = Duration.ofNanos(now - lastCommit);
+        boolean needsFollowers = !waited.isZero() || flows.values().stream().anyMatch(EntryFlow::isStalled);
+        List<Follower> followers = needsFollowers ? others.get() : List.of();
         List<Peer> answering =
                 followers.stream().filter(Follower::answers).map(Follower::peer).toList();
         List<Peer> stalled = answering.stream()
                 .filter(peer -> flow(peer).filter(EntryFlow::isStalled).isPresent())
                 .toList();
         int majority = (followers.size() + 1) / 2 + 1;
-        Duration waited = Duration.ofNanos(now - lastProgress);
-        if (stalled.isEmpty() || waited.isZero() || 1 + answering.size() - stalled.size() >= majority) {
-            stall = new CommitStall(waited, stalled, Optional.empty());
-            return Optional.empty();
+        measureProgress(log, followers, waited, now);
+
+        boolean entriesWait = !waited.isZero() && log.committed() < log.durable();
+        if (entriesWait && !stalled.isEmpty() && 1 + answering.size() - stalled.size() < majority) {
+            return cannotCommit(CommitStall.describe(self, stalled), waited, stalled, stalled, majority);
         }
-        String problem = "the leader cannot commit: " + CommitStall.describe(self, stalled);
+        if (nanosWithoutProgress >= PATIENCE * timeouts.max().toNanos()) {
+            return cannotCommit(describe(writes), waited, stalled, answering, majority);
+        }
+        stall = new CommitStall(waited, stalled, Optional.empty());
+        return Optional.empty();
+    }
+
+    /** The gap between two checks counts only up to an election timeout, so that a pause of the process is no evidence. */
+    private void measureProgress(Log log, List<Follower> followers, Duration waited, long now) {
+        long matchSum = followers.stream().mapToLong(Follower::matchIndex).sum();
+        boolean replicates = log.committed() < log.appended()
+                && (matchSum > lastMatchSum || followers.stream().anyMatch(this::receivesEntries));
+        boolean progresses =
+                waited.isZero() || log.applied() != lastLog.applied() || log.durable() < log.appended() || replicates;
+        long timeout = timeouts.max().toNanos();
+        nanosWithoutProgress = progresses ? 0 : nanosWithoutProgress + Math.min(now - lastCheck, timeout);
+        if (nanosWithoutProgress >= timeout) {
+            flows.values().forEach(EntryFlow::requestView);
+        }
+        lastLog = log;
+        lastMatchSum = followers.isEmpty() ? Long.MAX_VALUE : matchSum;
+        lastCheck = now;
+    }
+
+    private boolean receivesEntries(Follower follower) {
+        return follower.answers()
+                && flow(follower.peer()).filter(EntryFlow::isDelivering).isPresent();
+    }
+
+    private String describe(OpenWrites writes) {
+        return "the log of " + self + (writes == OpenWrites.REFUSED ? " refuses them" : " does not complete them")
+                + ", although it waits for no disk and no link; if that lasts, restart " + self
+                + ", and please report it";
+    }
+
+    private Optional<Evidence> cannotCommit(
+            String cause, Duration waited, List<Peer> stalled, List<Peer> candidates, int majority) {
+        String problem = "writes fail, because the leader cannot commit: " + cause;
         stall = new CommitStall(waited, stalled, Optional.of(problem));
-        List<String> electable = stalled.stream()
+        List<String> electable = candidates.stream()
                 .filter(peer -> votersOf(peer) >= majority)
                 .map(Peer::node)
                 .toList();

@@ -10,9 +10,9 @@ import java.util.stream.Collectors;
 /**
  * What keeps this leader from committing or from replicating. Immutable.
  *
- * @param waited for how long entries have waited without any commit
+ * @param waited for how long writes have waited without any commit
  * @param stalled the followers that answer heartbeats, but receive no entries
- * @param problem names the links and the likely cause if the remaining nodes are no majority; otherwise empty
+ * @param problem says that writes fail, and why, if the leader cannot commit; otherwise empty
  */
 public record CommitStall(Duration waited, List<Peer> stalled, Optional<String> problem) {
     /** The state of a healthy leader, and of any follower. */

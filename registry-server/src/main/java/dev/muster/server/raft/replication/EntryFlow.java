@@ -31,6 +31,12 @@ final class EntryFlow {
     private boolean isWaiting;
 
     @GuardedBy("this")
+    private boolean isViewNeeded;
+
+    @GuardedBy("this")
+    private boolean wasRejected;
+
+    @GuardedBy("this")
     private long lastQuestion;
 
     @GuardedBy("this")
@@ -69,18 +75,32 @@ final class EntryFlow {
     /** The follower has replied or refused, or the leader has nothing to send. */
     synchronized void onSettled() {
         isWaiting = false;
+        wasRejected = false;
         idleAnswers = 0;
         idleOnConnection = 0;
         isRepeating = false;
         patience = REPLACE_AFTER;
     }
 
+    /** The follower has not taken the request that has just settled. A repetition is no progress unless the follower works on it. */
+    synchronized void onRejected() {
+        wasRejected = true;
+    }
+
+    /** Causes a question after the next heartbeat, because the leader has to know which members the follower reaches. */
+    synchronized void requestView() {
+        // A request that waits causes questions anyway, and further ones would shorten its patience.
+        isViewNeeded = !isWaiting;
+    }
+
     /** Whether the leader has to ask the follower now. With the default timeout, it asks every 200 ms. */
     synchronized boolean takeQuestion() {
         long now = nanos.getAsLong();
-        boolean isDue = isWaiting && now - lastQuestion >= electionTimeout.get().toNanos() / 5 * 2;
+        boolean isDue = isViewNeeded
+                || (isWaiting && now - lastQuestion >= electionTimeout.get().toNanos() / 5 * 2);
         if (isDue) {
             lastQuestion = now;
+            isViewNeeded = false;
         }
         return isDue;
     }
@@ -90,6 +110,7 @@ final class EntryFlow {
         boolean progresses = answer.getBusy() || answer.getPartialBytes() > view.getPartialBytes();
         view = answer;
         if (progresses) {
+            wasRejected = false;
             // A new connection may deliver the beginning of the request again, and then fail like the old one.
             idleAnswers = isRepeating ? idleAnswers : 0;
             isRepeating = false;
@@ -109,6 +130,11 @@ final class EntryFlow {
 
     synchronized boolean isStalled() {
         return idleAnswers >= STALLED_AFTER;
+    }
+
+    /** Whether a request is on its way to the follower or to its disk, as far as the leader knows. */
+    synchronized boolean isDelivering() {
+        return isWaiting && !wasRejected && !isStalled();
     }
 
     /** The members that the follower reached at its last answer. */

@@ -276,6 +276,7 @@ public final class PeerAppender extends LogAppenderBase {
             pace.onAnswer(System.nanoTime());
             commitIsUrgent = !pace.isBusy();
         } else {
+            flow.onRejected();
             pause(backoff.onRejected(first, getFollower().getMatchIndex()));
         }
     }
@@ -488,6 +489,7 @@ public final class PeerAppender extends LogAppenderBase {
             return reply;
         } catch (RefusedException refusal) {
             flow.onSettled();
+            flow.onRejected();
             throw refusal;
         }
     }

@@ -22,7 +22,7 @@ export function nodeFindings(nodes, leaderChanges) {
   const spare = serving.length - majority;
   const allProblems = answering.flatMap(({ node, status }) => [
     ...(isLed && !status.ready ? [notReady(node, status)] : []),
-    ...(status.grey ? [degraded(node, status)] : []),
+    ...(status.grey ? [cannotCommit(status) ? writesFail(node, status) : degraded(node, status)] : []),
     // All others report a node that is down, which is not a second problem.
     ...status.unreachablePorts
       .filter((port) => answering.some((other) => other.node === port.node))
@@ -122,6 +122,17 @@ const notReady = (node, status) => ({
   level: 'warn',
   text: `${node} does not serve: ${status.notReady || `it is ${status.role}`}.`,
   next: 'Programs use the other nodes. If this lasts for minutes, read the log of this node.',
+});
+
+/** @param {NodeStatus} status */
+const cannotCommit = (status) => status.role === 'leader' && status.leaderFaults?.includes('stalled commits');
+
+/** @type {(node: string, status: NodeStatus) => Finding} */
+const writesFail = (node, status) => ({
+  level: 'bad',
+  text: `Writes fail, because the leader ${node} cannot commit.`,
+  next: 'The other nodes elect another leader if they form a majority. Start missing nodes, and check the links between them.',
+  detail: status.grey,
 });
 
 /** @type {(node: string, status: NodeStatus) => Finding} */

@@ -111,7 +111,7 @@ final class CongestedLeaderTest {
         return leader.check(
                 unconfirmed::toNanos,
                 () -> List.of(
-                        new CommitProgress.Follower(new Peer("n2", "b", "host2:7441", ""), true),
-                        new CommitProgress.Follower(new Peer("n3", "c", "host3:7441", ""), thirdAnswers)));
+                        new CommitProgress.Follower(new Peer("n2", "b", "host2:7441", ""), true, 0),
+                        new CommitProgress.Follower(new Peer("n3", "c", "host3:7441", ""), thirdAnswers, 0)));
     }
 }

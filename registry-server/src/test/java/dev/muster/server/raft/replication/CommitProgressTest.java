@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.internal.v1.PeerView;
 import dev.muster.server.leadership.Evidence;
+import dev.muster.server.raft.log.OpenWrites;
+import dev.muster.server.raft.replication.CommitProgress.Log;
 import dev.muster.server.raft.timeout.ElectionTimeouts;
 import dev.muster.server.raft.transport.PeerAddresses;
 import dev.muster.server.replica.Peer;
@@ -19,6 +21,9 @@ final class CommitProgressTest {
 
     private long nanos;
     private boolean thirdAnswers = true;
+    private long matchIndex = 7;
+    private Log log = new Log(7, 7, 8, 8);
+    private OpenWrites writes = OpenWrites.WAITING;
     private final CommitProgress progress = new CommitProgress(
             "n1", new ElectionTimeouts(Duration.ofMillis(500), Duration.ofSeconds(1), () -> nanos), () -> nanos);
 
@@ -46,13 +51,133 @@ final class CommitProgressTest {
     @Test
     void oneSlowFollowerIsEnough() {
         stall(N2, "n1", "n3");
+        flowTo(N3).onAttempt();
 
         assertThat(evidenceAfter(61)).isEmpty();
         assertThat(progress.stall()).isEqualTo(new CommitStall(Duration.ofMinutes(1), List.of(N2), Optional.empty()));
     }
 
+    @Test
+    void writesThatAreRefusedLostUncommittedOrUnappliedAreEvidence() {
+        idle(N2, "n1", "n3");
+        idle(N3, "n1", "n2");
+
+        assertEvidenceAfterPatience(new Log(7, 7, 7, 7), OpenWrites.REFUSED, "the log of n1 refuses them");
+        assertEvidenceAfterPatience(new Log(8, 8, 8, 8), OpenWrites.WAITING, "does not complete them");
+        assertEvidenceAfterPatience(new Log(9, 9, 10, 10), OpenWrites.WAITING, "does not complete them");
+        assertEvidenceAfterPatience(new Log(10, 11, 11, 11), OpenWrites.WAITING, "does not complete them");
+    }
+
+    private void assertEvidenceAfterPatience(Log stuck, OpenWrites open, String cause) {
+        log = stuck;
+        writes = open;
+        assertThat(evidenceAfter(CommitProgress.PATIENCE)).isEmpty();
+        assertThat(progress.stall().problem()).isEmpty();
+
+        Evidence evidence = evidenceAfter(1).orElseThrow();
+        assertThat(evidence.description()).startsWith("writes fail").contains(cause);
+        assertThat(evidence.successors()).contains(List.of("n2", "n3"));
+        assertThat(progress.stall().problem()).contains(evidence.description());
+        assertThat(progress.stall().waited()).isEqualTo(Duration.ofSeconds(CommitProgress.PATIENCE));
+    }
+
+    @Test
+    void refusedWritesCauseNoElectionUnlessTheOthersReachEachOther() {
+        EntryFlow second = idle(N2, "n1");
+        idle(N3, "n1");
+        log = new Log(7, 7, 7, 7);
+        writes = OpenWrites.REFUSED;
+        assertThat(evidenceAfter(60).orElseThrow().successors()).contains(List.of());
+
+        // An idle sender checks its connection more often than a question is due.
+        second.onAttempt();
+        second.onSettled();
+        assertThat(second.takeQuestion()).isTrue();
+        second.onAnswer(PeerView.newBuilder().addReached("n3").build());
+        assertThat(evidenceAfter(1).orElseThrow().successors()).contains(List.of("n2"));
+    }
+
+    @Test
+    void idleLeaderHasNoFaultAndAsksNobody() {
+        EntryFlow flow = idle(N2, "n1", "n3");
+        log = new Log(7, 7, 7, 7);
+        writes = OpenWrites.NONE;
+
+        assertThat(evidenceAfter(60)).isEmpty();
+        assertThat(progress.stall()).isEqualTo(CommitStall.NONE);
+        assertThat(flow.takeQuestion()).isFalse();
+    }
+
+    @Test
+    void pendingFsyncIsProgress() {
+        log = new Log(7, 7, 7, 8);
+
+        assertThat(evidenceAfter(60)).isEmpty();
+        assertThat(progress.stall().waited()).isGreaterThan(Duration.ofSeconds(50));
+    }
+
+    @Test
+    void followerThatCatchesUpIsProgressOnlyWhileAnEntryWaits() {
+        flowTo(N2).onAttempt();
+        assertThat(evidenceAfter(60)).isEmpty();
+
+        log = new Log(8, 8, 8, 8);
+        writes = OpenWrites.REFUSED;
+        assertThat(evidenceAfter(60)).isPresent();
+    }
+
+    @Test
+    void attemptsToReachASilentFollowerAreNoProgress() {
+        flowTo(N3).onAttempt();
+        thirdAnswers = false;
+
+        assertThat(evidenceAfter(60)).isPresent();
+    }
+
+    @Test
+    void repetitionOfARejectedRequestIsProgressOnlyIfTheFollowerWorksOnIt() {
+        EntryFlow flow = flowTo(N2);
+        flow.onRejected();
+        flow.onAttempt();
+        assertThat(evidenceAfter(60)).isPresent();
+
+        flow.onAnswer(PeerView.newBuilder().setBusy(true).build());
+        assertThat(evidenceAfter(60)).isEmpty();
+    }
+
+    @Test
+    void confirmedAndAppliedEntriesAreProgress() {
+        log = new Log(7, 100, 101, 101);
+        for (int i = 0; i < 10; i++) {
+            matchIndex++;
+            assertThat(evidenceAfter(CommitProgress.PATIENCE)).isEmpty();
+        }
+        for (int i = 0; i < 10; i++) {
+            log = new Log(8 + i, 100, 101, 101);
+            assertThat(evidenceAfter(CommitProgress.PATIENCE)).isEmpty();
+        }
+    }
+
+    @Test
+    void pauseOfTheProcessIsNoEvidence() {
+        assertThat(evidenceAfter(2)).isEmpty();
+        nanos += Duration.ofMinutes(1).toNanos();
+
+        assertThat(evidenceAfter(1)).isEmpty();
+    }
+
+    private EntryFlow flowTo(Peer follower) {
+        return progress.newFlow(PeerAddresses.raftPeer(follower).getId());
+    }
+
+    private EntryFlow idle(Peer follower, String... reached) {
+        EntryFlow flow = flowTo(follower);
+        flow.onAnswer(PeerView.newBuilder().addAllReached(List.of(reached)).build());
+        return flow;
+    }
+
     private void stall(Peer follower, String... reached) {
-        EntryFlow flow = progress.newFlow(PeerAddresses.raftPeer(follower).getId());
+        EntryFlow flow = flowTo(follower);
         flow.onAttempt();
         for (int i = 0; i < EntryFlow.STALLED_AFTER; i++) {
             flow.onAnswer(PeerView.newBuilder().addAllReached(List.of(reached)).build());
@@ -60,11 +185,13 @@ final class CommitProgressTest {
     }
 
     private Optional<Evidence> evidenceAfter(int seconds) {
-        var followers = List.of(new CommitProgress.Follower(N2, true), new CommitProgress.Follower(N3, thirdAnswers));
+        var followers = List.of(
+                new CommitProgress.Follower(N2, true, matchIndex),
+                new CommitProgress.Follower(N3, thirdAnswers, matchIndex));
         Optional<Evidence> evidence = Optional.empty();
         for (int i = 0; i < seconds; i++) {
             nanos += Duration.ofSeconds(1).toNanos();
-            evidence = progress.check(7, 8, () -> followers);
+            evidence = progress.check(log, writes, () -> followers);
         }
         return evidence;
     }
