@@ -52,6 +52,7 @@ final class RootFiles {
     private static final Path INSTALLATION = Path.of("/opt/muster");
 
     private static final String CHOWN = "review it, and give it and its directories to root";
+    private static final String MOVE_VARIABLES = "review it, and move it to /etc/muster as a file of root";
 
     private final KeeperStart start;
     private final String services;
@@ -63,7 +64,7 @@ final class RootFiles {
     }
 
     /**
-     * Returns a message for each foreign file.
+     * Returns a message for each foreign file, and for a command only its first one.
      *
      * @param services the user of the services
      */
@@ -73,7 +74,7 @@ final class RootFiles {
         unit.files().forEach(file -> files.require("the unit of the keeper", file, ForeignControl::of, CHOWN));
         start.variableFiles().stream()
                 .distinct()
-                .forEach(file -> files.require("the keeper reads variables", file, ForeignControl::of, CHOWN));
+                .forEach(file -> files.require("the keeper reads variables", file, ForeignControl::of, MOVE_VARIABLES));
         start.variables().forEach(files::examineVariable);
         COMMANDS.forEach(key -> unit.list(key).forEach(files::examineCommand));
         FILE_SYSTEMS.forEach(key -> unit.list(key).forEach(files::examineFileSystem));
@@ -100,8 +101,9 @@ final class RootFiles {
         }
         String remedy = CHOWN + ", or begin the command with: +runuser -u " + services + " --";
         Stream.concat(findProgram(words.get(0)), pathsIn(ignoresArguments(words) ? List.of() : words))
-                .distinct()
-                .forEach(path -> require(command, path, ForeignControl::of, remedy));
+                .filter(path -> !isInstalled(path) && ForeignControl.of(path).isPresent())
+                .findFirst()
+                .ifPresent(path -> require(command, path, ForeignControl::of, remedy));
     }
 
     private static Stream<Path> findProgram(String name) {
@@ -161,8 +163,12 @@ final class RootFiles {
         }
     }
 
+    private static boolean isInstalled(Path path) {
+        return path.normalize().startsWith(INSTALLATION);
+    }
+
     private void require(Object source, Path path, Function<Path, Optional<String>> control, String remedy) {
-        if (!path.normalize().startsWith(INSTALLATION)) {
+        if (!isInstalled(path)) {
             control.apply(path)
                     .ifPresent(reason -> findings.add(source + ": a keeper of root uses " + path + ", but " + reason
                             + " (expected: a path that only root can change); " + remedy));

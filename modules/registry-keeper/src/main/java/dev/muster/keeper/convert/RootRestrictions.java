@@ -22,6 +22,9 @@ final class RootRestrictions {
 
     private static final List<String> CAPABILITIES =
             List.of("CAP_CHOWN", "CAP_DAC_OVERRIDE", "CAP_KILL", "CAP_SETGID", "CAP_SETUID");
+    /** Units start without these, but the keeper cannot examine the processes and files of other users. */
+    private static final List<String> USEFUL_CAPABILITIES = List.of("CAP_FOWNER", "CAP_SYS_PTRACE");
+
     private static final List<String> SYSTEM_CALLS = List.of("capset", "chown", "setgroups", "setresgid", "setresuid");
 
     /** Which of these calls each set of systemd contains. */
@@ -51,19 +54,27 @@ final class RootRestrictions {
         restrictions.examineWritablePaths(layout);
         if (!start.isRoot()) {
             restrictions.examineManagedDirectories();
+            restrictions.notePrivateTmp();
         }
     }
 
     private void examineCapabilities() {
-        Set<String> allowed = new HashSet<>(CAPABILITIES);
+        List<String> all = Stream.concat(CAPABILITIES.stream(), USEFUL_CAPABILITIES.stream())
+                .toList();
+        Set<String> allowed = new HashSet<>(all);
         boolean isFirst = true;
         for (Directive line : unit.all("CapabilityBoundingSet")) {
             // An empty value allows none, and a single tilde allows all.
             boolean resets = line.value().isEmpty() || line.value().equals("~");
-            apply(line, isFirst || resets, CAPABILITIES, name -> List.of(name.toUpperCase(Locale.ROOT)), allowed);
+            apply(line, isFirst || resets, all, name -> List.of(name.toUpperCase(Locale.ROOT)), allowed);
             isFirst = line.value().equals("~");
         }
-        requireAll("CapabilityBoundingSet", CAPABILITIES, allowed, String.join(" ", CAPABILITIES));
+        requireAll("CapabilityBoundingSet", CAPABILITIES, allowed, String.join(" ", all));
+        if (allowed.containsAll(CAPABILITIES) && !allowed.containsAll(all)) {
+            report.note(
+                    "warning: the keeper will not see the memory and the detached jobs of its units; add this line to its"
+                            + " systemd unit: CapabilityBoundingSet=" + String.join(" ", USEFUL_CAPABILITIES));
+        }
         refuse(
                 unit.list("SecureBits").stream().filter(line -> line.words().contains("noroot")),
                 "takes all capabilities from a keeper of root (expected: no 'noroot'); remove that word");
@@ -116,7 +127,7 @@ final class RootRestrictions {
         refuse(
                 Stream.of("DynamicUser", "PrivateUsers")
                         .flatMap(key -> unit.last(key).stream())
-                        .filter(line -> !OFF.contains(line.value().toLowerCase(Locale.ROOT))),
+                        .filter(RootRestrictions::isOn),
                 "keeps the keeper from running units as other users (expected: no); remove that line");
     }
 
@@ -155,7 +166,20 @@ final class RootRestrictions {
                 Stream.of("CacheDirectory", "LogsDirectory", "RuntimeDirectory")
                         .flatMap(key -> unit.list(key).stream()),
                 "would give its directory to root, so that units cannot write there (expected: a directory that systemd"
-                        + " does not manage); remove that line, and create the directory with tmpfiles.d");
+                        + " does not manage); remove that line, create the directory with tmpfiles.d, and with ProtectSystem=strict add it to ReadWritePaths");
+    }
+
+    private void notePrivateTmp() {
+        unit.last("PrivateTmp")
+                .filter(RootRestrictions::isOn)
+                .ifPresent(
+                        line -> report.note(
+                                "warning: " + line + " makes systemd delete the /tmp of running units whenever"
+                                        + " the keeper restarts, as it does now; restart the services afterwards, and better remove that line"));
+    }
+
+    private static boolean isOn(Directive line) {
+        return !OFF.contains(line.value().toLowerCase(Locale.ROOT));
     }
 
     private void refuse(Stream<Directive> directives, String reason) {

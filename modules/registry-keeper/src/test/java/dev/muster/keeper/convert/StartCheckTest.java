@@ -57,7 +57,7 @@ final class StartCheckTest {
             ExecStartPost = -@@/shop/missing/program                        | @@/shop/missing/program
             ExecStopPost=+/bin/sh -c 'cd @@/shop && ./prepare'              | uses @@/shop, but
             ExecCondition=/bin/true \\ // # a comment //  @@/shop/prepare   | ExecCondition
-            ExecReload=/bin/chown nobody @@/shop/logs                       | +runuser -u nobody --
+            ExecReload=/bin/chown nobody @@/shop/logs @@/shop/a             | +runuser -u nobody --
             ExecStop=/usr/bin/test -d / ; @@/shop/prepare                   | @@/shop/prepare
             ExecStartPre=runuser -u root -- @@/shop/prepare                 | @@/shop/prepare
             Environment=APP=@@/shop // ExecStartPre=/bin/sh ${APP}/prepare  | @@/shop/prepare
@@ -125,6 +125,17 @@ final class StartCheckTest {
 
         write(file.endsWith(".conf") ? DROP_INS + "a.conf" : file, "");
         assertThat(problems("check")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CapabilityBoundingSet=~CAP_SYS_PTRACE, CAP_SYS_PTRACE", "PrivateTmp=yes, /tmp of running units"})
+    void directiveThatHarmsUnitsButLetsThemStartIsAWarning(String line, String message) throws IOException {
+        write(DROP_INS + "override.conf", "[Service] // " + line);
+
+        assertThat(convert("check"))
+                .satisfiesExactly(
+                        note -> assertThat(note).startsWith("note warning: ").contains(message),
+                        end -> assertThat(end).isEqualTo("checked yes"));
     }
 
     @Test
