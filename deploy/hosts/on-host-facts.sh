@@ -66,6 +66,7 @@ survey() {
 survey_layout() {
   echo "hostname $(</proc/sys/kernel/hostname)"
   if has_own_users; then echo "layout $(<"$layout")"; fi
+  if has_own_users && [[ -e $home ]]; then foreign_file_in "$home" | sed 's/^/foreign-program /'; fi
   if [[ -e $inventory ]]; then sed -n 's/^host /inventory /p' "$inventory"; fi
   if [[ -e $exposed_tokens ]]; then echo "exposed yes"; fi
   if keeper_runs; then echo "keeper runs"; fi

@@ -178,7 +178,10 @@ warn_of_foreign_releases() {
 # Fails if keeper, node or backups would find no JDK. Prints warnings.
 check_start() {
   local findings
-  findings=$(convert start)
+  findings=$(convert start) || {
+    echo "hosts.sh runs programs as root in its ssh session, which a JAVA_HOME of the keeper does not reach" >&2
+    return 1
+  }
   sed -n 's/^note //p' <<<"$findings"
   sed -n 's/^problem //p' <<<"$findings" >&2
   ! grep -q '^problem ' <<<"$findings"

@@ -80,7 +80,7 @@ make_plan() {
   fi
   cat -- "$work/plan.err" >&2
   [[ -z $has_begun ]] || code=5 fail "the rest of the plan cannot be computed; when the cause is removed, run this command again"
-  code=3 fail "this machine cannot compute the plan, so nothing was changed (expected: a JDK 17 or newer on this machine). To install" \
+  code=3 fail "this machine cannot compute the plan, so nothing was changed (expected: a JDK 17 or newer on this machine, and in JAVA_HOME if that is set). To install" \
     "one, run \"apt install default-jre-headless\" on Debian and Ubuntu, or \"dnf install java-21-openjdk-headless\" on Red Hat"
 }
 

@@ -97,7 +97,11 @@ final class HostsPrivilegesIT {
                 """);
         Result status = rack.hosts(copy, "status", "alpha");
         assertThat(status.code()).isNotZero();
-        assertThat(status.text()).contains("another user can change /opt/muster/bin/muster", "hosts.sh restart");
+        assertThat(status.text())
+                .contains(
+                        "root does not run /opt/muster",
+                        "alpha: another user can change /opt/muster/bin/muster",
+                        "hosts.sh restart");
 
         Result repaired = rack.hosts(copy, "restart", "alpha");
         assertThat(repaired.code()).isZero();

@@ -7,6 +7,7 @@ import dev.muster.support.Child.Result;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,7 @@ final class HostsStepsIT {
               install_distribution*) [[ ! -e $FOLDER/packed ]] || tar -t -v >"$FOLDER/packed" ;;
               install_certificates*) mkdir -p "$FOLDER/$2-tls" && tar -x -C "$FOLDER/$2-tls" ;;
               reach*) cat "$FOLDER/closed" 2>/dev/null | grep -wFf <(tr ' ' '\\n' <<<"$call"); [[ ! -e $FOLDER/$2-broken ]] ;;
+              find_inventory*) if grep -q '^layout' "$FOLDER/$2"; then echo inventory; fi ;;
               listen*) echo listening; cat >/dev/null ;;
               serving*) printf 'serves %s\\n' n2 n3 n1 ;;
               restart\\ unless*) echo listening ;;
@@ -177,6 +179,17 @@ final class HostsStepsIT {
 
         Files.createFile(folder.resolve("beta-broken"));
         assertThat(ends(3, "up alpha beta --insecure")).contains("beta: its connections cannot be tested");
+    }
+
+    @Test
+    void statusFailsIfOthersCanChangeTheProgramsOfAnyHost() throws Exception {
+        cluster("state listening", "layout separate");
+        ends(0, "status alpha beta gamma");
+
+        Files.writeString(folder.resolve("gamma"), "foreign-program /opt/muster/lib\n", StandardOpenOption.APPEND);
+
+        assertThat(ends(5, "status alpha beta gamma"))
+                .contains("gamma: another user can change /opt/muster/lib", "hosts.sh restart alpha beta gamma");
     }
 
     @Test

@@ -6,12 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** What {@code hosts.sh status} adds to the status of the nodes: a line for each host for services. Stateless. */
 final class Status {
     private Status() {}
 
-    /** Ends with {@link PlanBuilder#INCOMPLETE} if a host has no keeper that can reach the registry. */
+    /** Ends with {@link PlanBuilder#INCOMPLETE} if a host has no keeper that can reach the registry, or programs that others can change. */
     static void report(Input input, PlanBuilder plan) {
         Request request = input.request();
         Survey survey = Survey.of(input);
@@ -39,6 +40,7 @@ final class Status {
         if (survey.absent().isEmpty() && RestoreRules.hasLostAllData(survey.hosts())) {
             plan.say(RestoreRules.advice(request));
         }
+        boolean hasForeignPrograms = reportForeignPrograms(request, survey, answers, plan);
         if (!failing.isEmpty()) {
             throw plan.fail(
                     PlanBuilder.INCOMPLETE,
@@ -48,6 +50,24 @@ final class Status {
         if (answers.isEmpty()) {
             plan.add(StepKind.PRINT, List.of("no hosts for services"));
         }
+        if (hasForeignPrograms) {
+            throw plan.fail(PlanBuilder.INCOMPLETE, "the keeper runs such programs as root");
+        }
+    }
+
+    /** Names each host whose installation a user besides root can change, and returns whether there is one. */
+    private static boolean reportForeignPrograms(
+            Request request, Survey survey, Map<String, Facts> services, PlanBuilder plan) {
+        List<Host> exposed = Stream.concat(
+                        survey.hosts().stream(),
+                        services.entrySet().stream().flatMap(each -> Host.of(each.getKey(), each.getValue()).stream()))
+                .filter(host -> host.facts().has("foreign-program"))
+                .toList();
+        exposed.forEach(host ->
+                plan.say(host + ": another user can change " + host.facts().text("foreign-program")
+                        + " (expected: only root); for a fresh copy, run: hosts.sh restart "
+                        + String.join(" ", request.hosts())));
+        return !exposed.isEmpty();
     }
 
     private static String describe(Host host) {
