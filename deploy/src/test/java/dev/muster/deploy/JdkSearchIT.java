@@ -111,6 +111,21 @@ final class JdkSearchIT {
     }
 
     @Test
+    void linkToAnotherProgramDoesNotLeadToTheJavaBesideIt() throws Exception {
+        Result result = run("""
+                chown -R 4242 /opt/new
+                mkdir -p /opt/tools/local/bin /opt/app/bin
+                cp /bin/true /opt/tools/local/bin
+                ln -s /opt/new/bin/java /opt/tools/local/bin/java
+                printf '#!/bin/sh\\necho version \\\\"26\\\\"\\n' >/opt/new/bin/java
+                ln -s /opt/tools/local/bin/true /opt/app/bin/java
+                muster
+                """);
+
+        assertThat(result.text()).isEqualTo(OLD);
+    }
+
+    @Test
     void wrapperOnThePathIsTakenWhateverElseItsParentContains() throws Exception {
         Result result = run("""
                 mkdir -p /opt/tools/local/{bin,lib}
