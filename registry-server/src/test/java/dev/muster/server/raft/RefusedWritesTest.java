@@ -13,6 +13,7 @@ import dev.muster.v1.Reason;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
@@ -79,6 +80,21 @@ final class RefusedWritesTest {
                 && leader.commitStall().equals(CommitStall.NONE));
         assertThat(leader.progress().commitIndex()).isEqualTo(committed + 1);
         assertThat(reports).isEmpty();
+    }
+
+    @Test
+    void transferToAMemberThatDoesNotAnswerNamesItAndPausesNoWrite() throws Exception {
+        String silent = group.founders.get(stopped).node();
+        // A follower that lags gets no request, so Ratis would wait for the timeout of the transfer.
+        get(leader.submit(RaftGroupFixture.register("orders", "missed")));
+        assertThat(get(leader.answeringMembers())).hasSize(2);
+
+        CompletableFuture<Void> transfer = leader.transferLeadership(silent, StepDownReason.OPERATOR);
+
+        assertThat(transfer).isCompletedExceptionally();
+        assertThat(failureOf(transfer).error().getReason()).isEqualTo(Reason.REASON_UNAVAILABLE);
+        assertThat(failureOf(transfer).error().getMessage()).startsWith("the leader gets no answer from " + silent);
+        get(leader.submit(RaftGroupFixture.register("orders", "after")));
     }
 
     /** Asks Ratis directly, so that nothing else of the node knows of the transfer. */

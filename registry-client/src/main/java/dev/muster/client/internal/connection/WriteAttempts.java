@@ -104,7 +104,7 @@ final class WriteAttempts {
             return new MusterException(
                     MusterException.Reason.UNKNOWN_OUTCOME,
                     Fate.UNKNOWN,
-                    doubt + "; retries could not learn the outcome (the last one: " + refusal.reason() + ")",
+                    doubt + "; retries could not learn the outcome (the last one: " + refusal.getMessage() + ")",
                     0,
                     refusal);
         }
