@@ -193,6 +193,22 @@ final class ConsoleChangesTest {
     }
 
     @Test
+    @Tag("system")
+    void failingWritesAreTheFirstFindingAndNoOtherSaysThatTheRegistryWorks(TestCluster cluster) {
+        Browser browser = BROWSER.open(cluster.node(1), "nodes");
+        String findings = """
+            import('./frame/node-findings.js').then(({ nodeFindings }) => {
+              const follower = { role: 'follower', ready: true, warnings: [], urgentWarnings: [], unreachablePorts: [] };
+              const leader = { ...follower, role: 'leader', grey: 'writes fail', leaderFaults: ['stalled commits'] };
+              const nodes = [{ node: 'n1' }, { node: 'n2', status: leader }, { node: 'n3', status: follower }];
+              return nodeFindings(nodes, 0).map(({ level, text }) => `${level}: ${text}`).join('\\n');
+            })\
+            """;
+        assertThat(browser.evaluate(findings).getAsString().lines())
+                .containsExactly("bad: Writes fail, because the leader n2 cannot commit.", "warn: n1 does not answer.");
+    }
+
+    @Test
     void weightZeroIsNotHealthy(TestCluster cluster) throws Exception {
         cluster.client().writeDirect(Change.register(instance("weightless")));
         ConsoleTest.send(cluster.node(1), "PATCH", "/v1/services/weightless/a", "{\"weight\":0}");

@@ -40,10 +40,12 @@ export function nodeFindings(nodes, leaderChanges) {
   if (lacksMajority(nodes)) {
     return [noMajority(silent, answering, majority), ...problems, ...notes];
   }
+  const outages = problems.filter(({ level }) => level === 'bad');
   const all = [
-    ...silent.map((node) => notAnswering(node, isLed ? spare : undefined)),
+    ...outages,
+    ...silent.map((node) => notAnswering(node, isLed && !outages.length ? spare : undefined)),
     ...(leaderChanges > MAX_LEADER_CHANGES ? [unstable(leaderChanges)] : []),
-    ...problems,
+    ...problems.filter((problem) => !outages.includes(problem)),
   ];
   if (!isLed) {
     return [noLeader(), ...all, ...notes];
