@@ -13,6 +13,7 @@
  *   write-eio    Every write fails with EIO.
  *   full         Creating and extending files fails with ENOSPC.
  *   delay MS     Each fsync takes MS milliseconds longer. It makes nothing durable if the process is killed meanwhile.
+ *   hang         Each fsync waits until the fault ends, and counts as delayed.
  *   power-loss   All data that is not durable is lost immediately. File operations fail with EIO until the fault ends.
  *
  * Before each change of a file, the program saves the replaced content in memory as an undo record. An fsync discards
@@ -38,7 +39,7 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-enum fault { NONE, FSYNC_EIO, WRITE_EIO, FULL, DELAY, POWER_LOSS };
+enum fault { NONE, FSYNC_EIO, WRITE_EIO, FULL, DELAY, HANG, POWER_LOSS };
 
 /* The undo record of one change: the replaced content, its offset, and the previous size of the file. */
 struct undo_record {
@@ -280,9 +281,12 @@ static int fs_truncate(const char *path, off_t size, struct fuse_file_info *info
 static int fs_fsync(const char *path, int datasync, struct fuse_file_info *info) {
     (void) path;
     int fd = (int) info->fh;
-    if (fault == DELAY) {
+    if (fault == DELAY || fault == HANG) {
         fsyncs_delayed++;
-        usleep((useconds_t) delay_ms * 1000);
+        usleep(fault == DELAY ? (useconds_t) delay_ms * 1000 : 0);
+        while (fault == HANG && !fuse_interrupted()) {
+            usleep(10 * 1000);
+        }
         if (fuse_interrupted()) {
             return -EINTR;
         }
@@ -394,7 +398,8 @@ static void set_fault(enum fault next) {
 
 static void run_command(const char *command) {
     static const char *const names[] = {
-        [NONE] = "none\n", [WRITE_EIO] = "write-eio\n", [FULL] = "full\n", [POWER_LOSS] = "power-loss\n"};
+        [NONE] = "none\n", [WRITE_EIO] = "write-eio\n", [FULL] = "full\n", [HANG] = "hang\n",
+        [POWER_LOSS] = "power-loss\n"};
     long millis;
     if (sscanf(command, "delay %ld", &millis) == 1) {
         delay_ms = millis;

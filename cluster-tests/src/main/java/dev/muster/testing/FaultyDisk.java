@@ -99,6 +99,11 @@ public final class FaultyDisk implements AutoCloseable {
         send("delay " + delay.toMillis());
     }
 
+    /** Each fsync waits from now on until {@link #repair}. */
+    public void hangFsyncs() {
+        send("hang");
+    }
+
     /** Loses all data that is not durable. All file operations fail until {@link #repair}. */
     public void losePower() {
         send("power-loss");

@@ -351,12 +351,17 @@ public final class TestCluster implements AutoCloseable {
 
     /** Ends all faults, restarts nodes that are down, and waits until all nodes serve. */
     public void heal() {
+        endFaults();
+        nodes.forEach(TestNode::restartAfterLateExit);
+        awaitReady();
+    }
+
+    /** Ends all faults, and restarts nodes that are down. Does not wait until they serve. */
+    public void endFaults() {
         if (network != null) {
             network.heal();
         }
         nodes.forEach(TestNode::heal);
-        nodes.forEach(TestNode::restartAfterLateExit);
-        awaitReady();
     }
 
     /**

@@ -15,6 +15,7 @@ import dev.muster.testing.StateHashes;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import dev.muster.testing.check.EventLogCheck;
+import dev.muster.testing.check.FalseHealth;
 import dev.muster.testing.check.IssuedNumbers;
 import dev.muster.testing.check.LeaseTimes;
 import dev.muster.testing.check.Linearizability;
@@ -31,8 +32,10 @@ import dev.muster.testing.history.Operation.Kind;
 import dev.muster.testing.history.Operation.Outcome;
 import dev.muster.testing.oldlocks.OldLockClients;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -41,15 +44,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Runs clients while it injects faults into the cluster. The seed determines the faults, their targets and durations,
+ * Runs clients while it injects faults into the cluster. The seed determines the faults and actions, their targets and durations,
  * and the requests of each client. The interleaving of the calls differs from run to run. Not thread-safe.
  */
 public final class ChaosRun {
-    private static final Logger LOG = LoggerFactory.getLogger(ChaosRun.class);
     private static final AtomicInteger RUNS = new AtomicInteger();
     private static final int SERVICES = 3;
     private static final int WRITERS = 4;
@@ -64,8 +64,6 @@ public final class ChaosRun {
     private static final Duration BETWEEN_SETS = Duration.ofMillis(60);
     private static final int CALLS_BETWEEN_FAULTS = 60;
     private static final Duration PROGRESS_TIMEOUT = Duration.ofMinutes(2);
-    private static final int MIN_FAULT_MILLIS = 700;
-    private static final int FAULT_MILLIS_SPREAD = 1_000;
     private static final Duration WATCH_TIMEOUT = Duration.ofSeconds(20);
 
     private final int number = RUNS.incrementAndGet();
@@ -76,7 +74,11 @@ public final class ChaosRun {
     private final List<String> keyspaces;
     private final List<ContendedInstance> targets;
 
-    private final List<Violation> stalls = new ArrayList<>();
+    private final Liveness liveness = new Liveness(history);
+    private final List<Step> steps = new ArrayList<>();
+    /** The times at which the cluster served again after a majority had restarted. */
+    private final List<Long> majorityRestarts = new ArrayList<>();
+
     private boolean checked;
 
     /** Creates a run. The cluster needs a network with fault injection. */
@@ -145,18 +147,27 @@ public final class ChaosRun {
     }
 
     /**
-     * Injects faults in random order until the time has ended and their number is reached. No type is repeated before
-     * all others have been injected.
+     * Executes the steps of the schedule until the time has ended.
+     *
+     * @param completesRound whether the first round runs to its end even after that time
      */
-    public void injectFaults(List<Nemesis> nemeses, int minFaults, Duration time) {
+    public void injectFaults(Schedule schedule, boolean completesRound, Duration time) {
         Random random = random("faults");
-        List<Nemesis> round = new ArrayList<>(nemeses);
+        StepRunner runner = new StepRunner(cluster, history, clients, liveness);
+        Deque<Step> round = new ArrayDeque<>(schedule.round(random));
+        int minSteps = completesRound ? round.size() : 1;
         long end = System.nanoTime() + time.toNanos();
-        for (int i = 0; i < minFaults || System.nanoTime() - end < 0; i++) {
-            if (i % round.size() == 0) {
-                Collections.shuffle(round, random);
+        while (steps.size() < minSteps || System.nanoTime() - end < 0) {
+            if (round.isEmpty()) {
+                round.addAll(schedule.round(random));
             }
-            injectFault(round.get(i % round.size()), random);
+            awaitProgress();
+            Step step = round.remove();
+            Fault fault = runner.run(step, random);
+            steps.add(step);
+            if (step.restartsMajority(cluster.nodes().size())) {
+                majorityRestarts.add(fault.healed());
+            }
         }
         awaitProgress();
     }
@@ -175,12 +186,13 @@ public final class ChaosRun {
         awaitWatches(log, finalState.position().revision());
         List<Violation> violations =
                 new ArrayList<>(Linearizability.check(history.operations(), Linearizability.STEPS));
-        violations.addAll(stalls);
+        violations.addAll(liveness.violations());
+        violations.addAll(FalseHealth.of(history.operations()).check(history.statuses()));
         violations.addAll(RevisionOrder.check(history.operations()));
         violations.addAll(EventLogCheck.check(history.operations(), log));
         violations.addAll(WatchedLists.check(
                 history.observedLists(), log, finalState.position().revision()));
-        violations.addAll(LeaseTimes.check(history.leases(), history.faults(), majorityRestarts(), leaseGrace));
+        violations.addAll(LeaseTimes.check(history.leases(), history.faults(), majorityRestarts, leaseGrace));
         violations.addAll(LockHolders.check(history.locks()));
         MusterClient auditor = cluster.client();
         keyspaces.forEach(keyspace -> violations.addAll(
@@ -202,7 +214,8 @@ public final class ChaosRun {
                 .collect(Collectors.joining(" "));
         return "chaos seed=" + seed + " nodes=" + cluster.nodes().size() + " tls="
                 + (cluster.tls().isPresent() ? 1 : 0) + " faults="
-                + history.faults().size() + " " + faults + " acked=" + history.count(Outcome.OK) + " writes="
+                + history.faults().size() + " " + faults + " " + describeSteps() + " acked=" + history.count(Outcome.OK)
+                + " writes="
                 + acknowledged().filter(Operation::isWrite).count() + " numbers="
                 + acknowledged()
                         .filter(operation -> operation.kind() == Kind.TAKE)
@@ -216,44 +229,25 @@ public final class ChaosRun {
                 + (checked && violations.isEmpty() ? " PASS" : " FAIL");
     }
 
-    private List<Long> majorityRestarts() {
-        return history.faults().stream()
-                .filter(fault -> Nemesis.fromTitle(fault.kind()).restartsMajority())
-                .map(Fault::healed)
-                .toList();
+    /** Counts the actions of the operator, the idle and the long steps, and the answers to which the check of false health applied. */
+    private String describeSteps() {
+        Map<String, Long> actions = steps.stream()
+                .flatMap(step -> step.action().stream())
+                .collect(Collectors.groupingBy(OperatorAction::title, TreeMap::new, Collectors.counting()));
+        FalseHealth health = FalseHealth.of(history.operations());
+        return "actions=" + actions.values().stream().mapToLong(Long::longValue).sum() + " " + actions
+                + " idle=" + steps.stream().filter(Step::isIdle).count()
+                + " held="
+                + steps.stream()
+                        .filter(step -> step.length().equals(Schedule.LONG_FAULT))
+                        .count()
+                + " health-checks="
+                + history.statuses().stream().filter(health::appliesTo).count()
+                + " max-pause-ms=" + liveness.longestPause().toMillis();
     }
 
     private Stream<Operation> acknowledged() {
         return history.operations().stream().filter(operation -> operation.outcome() == Outcome.OK);
-    }
-
-    private void injectFault(Nemesis nemesis, Random random) {
-        awaitProgress();
-        Duration length = Duration.ofMillis(MIN_FAULT_MILLIS + random.nextInt(FAULT_MILLIS_SPREAD));
-        long start = System.nanoTime();
-        Nemesis.InjectedFault fault = nemesis.inject(cluster, random);
-        long end = System.nanoTime() + length.toNanos();
-        String progress = nemesis.sparesMajority() ? "; " + awaitWrites(nemesis) : "";
-        await().until(() -> System.nanoTime() - end >= 0);
-        String proof = fault.proof() + progress;
-        cluster.heal();
-        Fault recorded = new Fault(nemesis.title(), fault.target(), proof, start, System.nanoTime());
-        history.add(recorded);
-        LOG.info("{} {} for at least {} ms: {}", recorded.kind(), recorded.target(), length.toMillis(), proof);
-    }
-
-    /** Lets the fault last until writes go on, because its end would let them go on in any case. */
-    private String awaitWrites(Nemesis nemesis) {
-        long start = System.nanoTime();
-        boolean inTime = Liveness.writesGoOn(history);
-        long millis = Duration.ofNanos(System.nanoTime() - start).toMillis();
-        if (inTime) {
-            return "writes went on after " + millis + " ms";
-        }
-        String text = "no write was acknowledged during " + nemesis.title() + " for " + millis
-                + " ms (expected: within " + Liveness.BOUND.toSeconds() + " s, because a connected majority exists)";
-        stalls.add(new Violation(Violation.Guarantee.PROGRESS, text, System.nanoTime(), "writer-0"));
-        return text;
     }
 
     /** Waits until the cluster serves again, so that clients make progress between two faults. */

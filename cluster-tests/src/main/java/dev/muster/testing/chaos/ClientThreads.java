@@ -17,13 +17,16 @@ public final class ClientThreads {
     private final List<Thread> threads = new ArrayList<>();
     private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
     private volatile boolean stopped;
+    private volatile boolean paused;
 
     /** Starts a thread that repeats the action with a pause between the repetitions. */
     public void add(String name, Duration pause, Runnable action) {
         Thread thread = new Thread(
                 () -> {
                     while (!stopped) {
-                        action.run();
+                        if (!paused) {
+                            action.run();
+                        }
                         LockSupport.parkNanos(pause.toNanos());
                     }
                 },
@@ -32,6 +35,15 @@ public final class ClientThreads {
         thread.setUncaughtExceptionHandler((dead, failure) -> failures.add(failure));
         threads.add(thread);
         thread.start();
+    }
+
+    /** Lets no thread begin a further action until {@link #resume}. */
+    void pause() {
+        paused = true;
+    }
+
+    void resume() {
+        paused = false;
     }
 
     /** Returns whether the threads have been asked to stop. */

@@ -109,11 +109,10 @@ final class DiskFaults {
         long before = bytesLost(nodes);
         nodes.forEach(node -> disk(node).losePower());
         nodes.parallelStream().forEach(TestNode::kill);
-        return Nemesis.injected(
-                String.join(",", nodes.stream().map(TestNode::name).toList()), () -> {
-                    nodes.forEach(node -> Nemesis.require(!node.isUp(), node + " is down"));
-                    return "lost power and " + (bytesLost(nodes) - before) + " bytes";
-                });
+        return Nemesis.injected(Nemesis.names(nodes), () -> {
+            nodes.forEach(node -> Nemesis.require(!node.isUp(), node + " is down"));
+            return "lost power and " + (bytesLost(nodes) - before) + " bytes";
+        });
     }
 
     /** One fsync of the log fails. The node must exit instead of retrying. */
@@ -147,6 +146,27 @@ final class DiskFaults {
             Nemesis.require(delayed > 0, "fsyncs took longer");
             return delayed + " fsyncs took " + FSYNC_DELAY.toMillis() + " ms longer";
         });
+    }
+
+    /** No fsync of these nodes returns. They still answer, and may exit. */
+    static Nemesis.InjectedFault hang(List<TestNode> nodes) {
+        long before = fsyncsDelayed(nodes);
+        for (TestNode node : nodes) {
+            node.allowExit(() -> {});
+            disk(node).hangFsyncs();
+        }
+        return Nemesis.injected(Nemesis.names(nodes), () -> {
+            long hanging = fsyncsDelayed(nodes) - before;
+            Nemesis.require(hanging > 0, "fsyncs hang");
+            return hanging + " fsyncs hung";
+        });
+    }
+
+    /** Repairs the disks, which is the only way to read their counters. */
+    private static long fsyncsDelayed(List<TestNode> nodes) {
+        return nodes.stream()
+                .mapToLong(node -> disk(node).repair().fsyncsDelayed())
+                .sum();
     }
 
     /**

@@ -36,6 +36,8 @@ public enum Nemesis {
     ISOLATE_LEADER,
     /** Partitions a follower from all other nodes. Clients still reach it. */
     ISOLATE_FOLLOWER,
+    /** Partitions each node from all other nodes. Clients still reach them. */
+    ISOLATE_ALL,
     /** Drops the responses of the followers to the leader and to each other. */
     DEAFEN_LEADER,
     /** The host of the leader vanishes for nodes and clients. */
@@ -96,6 +98,10 @@ public enum Nemesis {
     FILL_DISK,
     /** Each fsync of the leader takes 300 ms longer. Requires {@code badDisks}. */
     SLOW_DISK,
+    /** No fsync of any follower returns. Requires {@code badDisks}. */
+    HANG_FOLLOWER_DISKS,
+    /** No fsync of any node returns. Requires {@code badDisks}. */
+    HANG_ALL_DISKS,
     /** Each node reaches only its two neighbours in a ring, which form a majority with it. Requires five nodes. */
     RING;
 
@@ -120,8 +126,13 @@ public enum Nemesis {
                 .filter(nemesis -> switch (nemesis) {
                     case RING -> cluster.nodes().size() == RING_NODES;
                     case SHIFT_CLOCK -> cluster.node(1).clock().isPresent();
-                    case LOSE_POWER, LOSE_ALL_POWER, FAIL_FSYNC, FILL_DISK, SLOW_DISK ->
-                        cluster.node(1).disk().isPresent();
+                    case LOSE_POWER,
+                            LOSE_ALL_POWER,
+                            FAIL_FSYNC,
+                            FILL_DISK,
+                            SLOW_DISK,
+                            HANG_FOLLOWER_DISKS,
+                            HANG_ALL_DISKS -> cluster.node(1).disk().isPresent();
                     default -> true;
                 })
                 .toList();
@@ -160,6 +171,16 @@ public enum Nemesis {
         };
     }
 
+    /** Returns whether no write can succeed although all nodes run, so that only their answers can reveal the outage. */
+    boolean stopsWrites() {
+        return this == ISOLATE_ALL || this == DEAFEN_LEADER || this == HANG_FOLLOWER_DISKS || this == HANG_ALL_DISKS;
+    }
+
+    /** Returns whether exactly one node is killed, and keeps its data. */
+    boolean killsOneNode() {
+        return this == KILL_LEADER || this == KILL_FOLLOWER;
+    }
+
     /** Returns whether a majority of the nodes restarts together. */
     boolean restartsMajority() {
         return this == KILL_MAJORITY || this == KILL_ALL || this == LOSE_ALL_POWER;
@@ -186,6 +207,7 @@ public enum Nemesis {
                 dropping(cluster, leader.name(), () -> cluster.network().isolate(leader));
             case ISOLATE_FOLLOWER ->
                 dropping(cluster, follower.name(), () -> cluster.network().isolate(follower));
+            case ISOLATE_ALL -> dropping(cluster, "all", () -> cluster.nodes().forEach(cluster.network()::isolate));
             case DEAFEN_LEADER ->
                 dropping(
                         cluster,
@@ -236,6 +258,8 @@ public enum Nemesis {
             case FAIL_FSYNC -> DiskFaults.failFsync(leader);
             case FILL_DISK -> DiskFaults.fill(leader);
             case SLOW_DISK -> DiskFaults.slow(leader);
+            case HANG_FOLLOWER_DISKS -> DiskFaults.hang(others);
+            case HANG_ALL_DISKS -> DiskFaults.hang(cluster.nodes());
             case RING -> dropping(cluster, "all", () -> cluster.network().ring());
         };
     }
@@ -324,7 +348,7 @@ public enum Nemesis {
         return injected(names(cluster.nodes()), () -> "stopped with " + codes);
     }
 
-    private static String names(List<TestNode> nodes) {
+    static String names(List<TestNode> nodes) {
         return String.join(",", nodes.stream().map(TestNode::name).toList());
     }
 

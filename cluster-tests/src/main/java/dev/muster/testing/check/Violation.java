@@ -32,6 +32,8 @@ public record Violation(Guarantee guarantee, String text, long at, String where)
         PROGRESS,
         /** No client reports a state that is false. */
         FALSE_STATES,
+        /** {@code muster status} reports no healthy cluster while all writes fail. */
+        FALSE_HEALTH,
         /** A restore ends all locks and lets tokens rise, and no client goes back behind it. */
         RESTORES,
         /** The check could not decide. */

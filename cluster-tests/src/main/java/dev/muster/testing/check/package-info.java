@@ -17,6 +17,7 @@
  *   <li>{@code LeaseTimes}: No lease ends before its time, none lasts 4 s longer. After a restart of a majority, a
  *       lease that the present leader has not renewed may last for 65 s.
  *   <li>{@code LockHolders}: One client at a time holds a lock, and fencing tokens rise.
+ *   <li>{@code FalseHealth}: After all writes have failed for 15 s, {@code muster status} reports no healthy cluster.
  * </ul>
  *
  * <p>The state hashes of all nodes have to agree at the end. Each clause of each checker has a fixed history that

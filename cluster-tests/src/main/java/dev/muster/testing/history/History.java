@@ -18,6 +18,7 @@ public final class History {
     private final List<ObservedList> observed = new ArrayList<>();
     private final List<LeaseHistory> leases = new ArrayList<>();
     private final List<LockHistory> locks = new ArrayList<>();
+    private final List<StatusAnswer> statuses = new ArrayList<>();
     private final LongSupplier clock;
 
     /** Creates a history in real time. */
@@ -60,6 +61,16 @@ public final class History {
     /** Records a holder of a lock. */
     public synchronized void add(LockHistory lock) {
         locks.add(lock);
+    }
+
+    /** Records an answer of {@code muster status}. */
+    public synchronized void add(StatusAnswer status) {
+        statuses.add(status);
+    }
+
+    /** Returns the answers of {@code muster status}. */
+    public synchronized List<StatusAnswer> statuses() {
+        return List.copyOf(statuses);
     }
 
     /** Returns all calls, ordered by their start. */

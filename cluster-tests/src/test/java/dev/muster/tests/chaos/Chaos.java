@@ -10,6 +10,8 @@ import dev.muster.testing.ClusterTest;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.chaos.ChaosRun;
 import dev.muster.testing.chaos.Nemesis;
+import dev.muster.testing.chaos.OperatorAction;
+import dev.muster.testing.chaos.Schedule;
 import dev.muster.testing.check.Violation;
 import dev.muster.testing.history.Timeline;
 import dev.muster.tests.RawNode;
@@ -24,14 +26,16 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Runs all clients while faults are injected, checks the history, and writes a report. Stateless. */
 final class Chaos {
     private static final Path REPORTS = Path.of("target", "chaos");
-    private static final long NORMAL_SECONDS = 75;
+    private static final Duration NORMAL_TIME = Duration.ofSeconds(75);
     private static final int LEASE_HOLDERS = 2;
     private static final int LISTERS_PER_NODE = 3;
     private static final Duration LEASE_GRACE = Duration.ofSeconds(4);
@@ -69,7 +73,11 @@ final class Chaos {
     }
 
     private static List<Nemesis> parseFaults(String titles) {
-        return Arrays.stream(titles.split(",", -1)).map(Nemesis::fromTitle).toList();
+        return parse(titles, Nemesis::fromTitle);
+    }
+
+    private static <T> List<T> parse(String titles, Function<String, T> fromTitle) {
+        return Arrays.stream(titles.split(",", -1)).map(fromTitle).toList();
     }
 
     /** Returns the seed in {@code -Dchaos.seed}, or that of the commit. */
@@ -78,45 +86,53 @@ final class Chaos {
     }
 
     /**
-     * Injects the types of faults that the host supports: as many as fit into 75 s, or into {@code -Dchaos.seconds}. At
-     * full scale and without that property, injects all of them, for at least this time. {@code -Dchaos.faults} selects
-     * types, each of which is injected once, or for the seconds of that property. Fails if a guarantee is violated.
+     * Injects the types of faults that the host supports, while an operator acts: as many as fit into 75 s, or into
+     * {@code -Dchaos.seconds}. At full scale, some faults are held for 45 s; without that property, the run then has all of them, and lasts
+     * at least this time. {@code -Dchaos.faults} and {@code -Dchaos.actions} select types, each of which occurs at least once. Fails if a
+     * guarantee is violated.
      */
     static void runAll(TestCluster cluster, Duration fullTime) throws IOException {
-        Long seconds = Long.getLong("chaos.seconds");
-        String chosen = System.getProperty("chaos.faults");
-        if (chosen != null) {
-            run(cluster, parseFaults(chosen), Duration.ofSeconds(seconds == null ? 0 : seconds), seed());
-        } else if (seconds == null && Scale.isFull()) {
-            run(cluster, Nemesis.of(cluster), fullTime, seed());
-        } else {
-            run(
-                    cluster,
-                    Nemesis.of(cluster),
-                    1,
-                    Duration.ofSeconds(seconds == null ? NORMAL_SECONDS : seconds),
-                    seed());
+        Optional<Duration> time =
+                Optional.ofNullable(Long.getLong("chaos.seconds")).map(Duration::ofSeconds);
+        Optional<List<Nemesis>> faults =
+                Optional.ofNullable(System.getProperty("chaos.faults")).map(Chaos::parseFaults);
+        Optional<List<OperatorAction>> actions = Optional.ofNullable(System.getProperty("chaos.actions"))
+                .map(titles -> parse(titles, OperatorAction::fromTitle));
+        if (faults.isPresent() || actions.isPresent()) {
+            Schedule chosen =
+                    new Schedule(faults.orElse(Nemesis.of(cluster)), actions.orElse(List.of()), Scale.isFull());
+            run(cluster, chosen, true, time.orElse(Duration.ZERO), seed());
+            return;
         }
+        Schedule all = new Schedule(Nemesis.of(cluster), List.of(OperatorAction.values()), Scale.isFull());
+        run(cluster, all, time.isEmpty() && Scale.isFull(), time.orElse(Scale.of(NORMAL_TIME, fullTime)), seed());
     }
 
     /** Injects faults for this time, each type at least once. Fails if a guarantee is violated. */
     static void run(TestCluster cluster, List<Nemesis> nemeses, Duration time, long seed) throws IOException {
-        run(cluster, nemeses, nemeses.size(), time, seed);
+        run(cluster, Schedule.of(nemeses), true, time, seed);
     }
 
-    private static void run(TestCluster cluster, List<Nemesis> nemeses, int minFaults, Duration time, long seed)
+    /** Executes one round of the schedule. Fails if a guarantee is violated. */
+    static void run(TestCluster cluster, Schedule schedule) throws IOException {
+        run(cluster, schedule, true, Duration.ZERO, seed());
+    }
+
+    private static void run(TestCluster cluster, Schedule schedule, boolean completesRound, Duration time, long seed)
             throws IOException {
         Path folder = REPORTS.resolve(seed + "-" + cluster.folder().getFileName());
         ChaosRun run = new ChaosRun(cluster, seed);
+        StatusReader status = new StatusReader(cluster, run.history());
         run.start();
         List<RawNode> nodes = Arrays.stream(cluster.network().endpoints())
                 .map(endpoint -> cluster.closedWithCluster(RawNode.at(cluster, endpoint)))
                 .toList();
         startLeaseHolders(run, nodes, seed);
         startListers(run, nodes);
+        run.clients().add("status", Duration.ofSeconds(1), status::read);
         List<Violation> violations = new ArrayList<>();
         try {
-            run.injectFaults(nemeses, minFaults, time);
+            run.injectFaults(schedule, completesRound, time);
             violations.addAll(run.check(LEASE_GRACE));
         } finally {
             report(run, folder, violations);
@@ -160,6 +176,11 @@ final class Chaos {
                 run.history().operations().stream()
                         .map(operation -> operation.invoked() + " " + operation.returned() + " " + operation + "\n")
                         .collect(Collectors.joining()));
+        Files.writeString(
+                folder.resolve("status.txt"),
+                run.history().statuses().stream()
+                        .map(status -> status.span() + ": exit code " + status.exitCode() + "\n" + status.output())
+                        .collect(Collectors.joining("\n")));
         Files.writeString(folder.resolve("summary.txt"), summary + "\n");
     }
 }

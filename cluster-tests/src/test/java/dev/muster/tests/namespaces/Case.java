@@ -7,6 +7,7 @@ import static dev.muster.tests.namespaces.Case.Claim.FAILOVER;
 import static dev.muster.tests.namespaces.Case.Claim.NAMES_MTU;
 import static dev.muster.tests.namespaces.Case.Claim.NO_ELECTION;
 import static dev.muster.tests.namespaces.Case.Claim.NO_SERIES;
+import static dev.muster.tests.namespaces.Case.Claim.OUTAGE;
 import static dev.muster.tests.namespaces.Case.Claim.OVERLOAD;
 
 import java.util.List;
@@ -45,6 +46,8 @@ record Case(String name, Consumer<Faults> fault, Set<Claim> claims) {
             of("one-way", Faults::deafenLeader, FAILOVER),
             of("flapping", Faults::flap),
             of("leader-killed", Faults::killLeader, FAILOVER),
+            of("all-cut-off", faults -> faults.cutAllLinks(""), OUTAGE),
+            of("raft-ports", faults -> faults.cutAllLinks("tcp dport " + Lab.RAFT_PORT), OUTAGE),
             of("mtu-all", Faults::dropLargePacketsOfAllNodes, NAMES_MTU, OVERLOAD),
             of(
                     "thin-all",
@@ -59,6 +62,8 @@ record Case(String name, Consumer<Faults> fault, Set<Claim> claims) {
         NO_SERIES,
         /** No node can carry the traffic, so holders may lose their locks. */
         OVERLOAD,
+        /** No write can succeed, so the check of false health has to apply, and holders may lose their locks. */
+        OUTAGE,
         /** Another node becomes the leader. */
         FAILOVER,
         /** No write of any client waits longer than 6 s. */
@@ -90,6 +95,10 @@ record Case(String name, Consumer<Faults> fault, Set<Claim> claims) {
     /** Returns whether the clients know only the address of a load balancer. */
     boolean isBalanced() {
         return name.startsWith(BALANCED);
+    }
+
+    boolean mayLoseLocks() {
+        return claims.contains(OVERLOAD) || claims.contains(OUTAGE);
     }
 
     /** Returns whether the case is about the quick election for a lost host, which nodes allow once a minute. */

@@ -58,6 +58,11 @@ final class Faults {
         drop(from(node) + "ip daddr " + Router.NODES, to(node) + "ip saddr " + Router.NODES);
     }
 
+    /** Drops the packets between all nodes that also match the expression. */
+    void cutAllLinks(String match) {
+        drop("ip saddr " + Router.NODES + " ip daddr " + Router.NODES + " " + match);
+    }
+
     /** Drops the packets between the leader and one follower that also match the expression. */
     void cutLink(String match) {
         drop(from(leader) + to(follower) + match, from(follower) + to(leader) + match);
@@ -81,7 +86,7 @@ final class Faults {
     }
 
     void dropLargePacketsOfAllNodes() {
-        drop("ip saddr " + Router.NODES + " ip daddr " + Router.NODES + " meta length > 1450");
+        cutAllLinks("meta length > 1450");
         fleet.writeLarge(1);
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.muster.support.Scale;
 import dev.muster.support.Verdict;
 import dev.muster.testing.ProcessLock;
+import dev.muster.testing.check.Violation;
 import dev.muster.tests.namespaces.Fleet.Client;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -97,9 +98,11 @@ final class NetworkFaultsTest {
                         lossesAtDefaultTtl("leases", outcome.lostLeases()),
                         lossesAtDefaultTtl(
                                 "locks",
-                                scenario.claims().contains(Case.Claim.OVERLOAD)
+                                scenario.mayLoseLocks()
                                         ? List.of()
                                         : outcome.observed().lostLocks()),
+                        outcome.observed().falseHealth().check(outcome.duringOutage()).stream()
+                                .map(Violation::text),
                         scenario.claims().stream().flatMap(claim -> misses(claim, outcome, status)))
                 .flatMap(misses -> misses)
                 .toList();
@@ -114,6 +117,7 @@ final class NetworkFaultsTest {
             case NO_ELECTION -> unless(outcome.elections() == 0, outcome.elections() + " elections (expected: none)");
             case NO_SERIES -> unless(outcome.elections() <= 1, outcome.elections() + " elections (expected: 0 or 1)");
             case OVERLOAD -> Stream.empty();
+            case OUTAGE -> unless(outcome.healthChecks() > 0, "writes have succeeded (expected: an outage of 15 s)");
             case FAILOVER -> unless(outcome.successor() != 0, "the leader has stayed (expected: a new one)");
             case CLEAN_STATUS ->
                 unless(outcome.status() == 0, "status ended with " + outcome.status() + " (expected: 0)");

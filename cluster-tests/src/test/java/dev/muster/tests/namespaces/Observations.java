@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.tests.namespaces;
 
+import dev.muster.testing.check.FalseHealth;
+import dev.muster.testing.history.Span;
 import dev.muster.tests.namespaces.Fleet.Client;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -106,6 +109,20 @@ record Observations(List<Client> clients, List<Report> reports) {
                 .filter(view -> view.value() >= write.start())
                 .mapToLong(Report::end)
                 .findFirst();
+    }
+
+    /** Returns the check of false health for these writes. A writer repeats its write until the acknowledgement. */
+    FalseHealth falseHealth() {
+        List<Span> writes = writers()
+                .flatMap(client -> of(client, "write"))
+                .map(write -> span(write.start(), write.end()))
+                .toList();
+        return new FalseHealth(writes.stream(), writes.stream().mapToLong(Span::until));
+    }
+
+    /** Converts two times in milliseconds to a span of the history checkers. */
+    static Span span(long from, long until) {
+        return new Span(TimeUnit.MILLISECONDS.toNanos(from), TimeUnit.MILLISECONDS.toNanos(until));
     }
 
     List<Client> lostLocks() {

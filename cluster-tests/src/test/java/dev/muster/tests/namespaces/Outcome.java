@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.tests.namespaces;
 
+import dev.muster.testing.history.StatusAnswer;
 import dev.muster.tests.namespaces.Fleet.Client;
 import dev.muster.tests.namespaces.Observations.Wait;
 import java.time.Instant;
@@ -16,6 +17,7 @@ import java.util.stream.Collectors;
  * @param successor when the next leader took office; 0 if the leader has stayed
  * @param elections by how much the term has risen
  * @param status the exit code of {@code muster status} during the fault
+ * @param duringOutage its further answers, from a time without writes
  */
 record Outcome(
         Faults faults,
@@ -25,10 +27,16 @@ record Outcome(
         List<Report> lostWrites,
         long successor,
         long elections,
-        int status) {
+        int status,
+        List<StatusAnswer> duringOutage) {
 
     List<Wait> longestWrites() {
         return observed.longestWrites(faults.start());
+    }
+
+    /** Returns the number of answers of {@code muster status} to which the check of false health applies. */
+    long healthChecks() {
+        return duringOutage.stream().filter(observed.falseHealth()::appliesTo).count();
     }
 
     /** Returns all figures in one line. */
@@ -43,7 +51,8 @@ record Outcome(
                 + " | write ms: " + slowest(longestWrites(), Outcome::kind)
                 + " | stale view ms: " + slowest(observed.staleViews(faults.start(), end), Client::language)
                 + " | lost at default/5 s: leases " + losses(lostLeases) + " locks " + losses(observed.lostLocks())
-                + " | elections=" + elections + " status=" + status + " writes=" + observed.count("write")
+                + " | elections=" + elections + " status=" + status + " health-checks=" + healthChecks() + " writes="
+                + observed.count("write")
                 + " failed=" + observed.count("failure") + failover;
     }
 

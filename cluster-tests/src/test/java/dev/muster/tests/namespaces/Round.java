@@ -4,11 +4,13 @@ package dev.muster.tests.namespaces;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.testing.history.StatusAnswer;
 import dev.muster.tests.namespaces.Fleet.Client;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -23,6 +25,10 @@ final class Round {
     /** For the leader to remove what has expired. */
     private static final long EXPIRY_MILLIS = 500;
 
+    /** A fault during which no write has succeeded for this time is held for {@link #OUTAGE_MILLIS}, or until one succeeds. */
+    private static final long NO_WRITE_MILLIS = 8_000;
+
+    private static final long OUTAGE_MILLIS = 45_000;
     private static final long CALM_WRITE_MILLIS = 100;
     private static final long MAX_WARM_UP_MILLIS = 8_000;
     private static final long CLEAN_STATUS_MILLIS = 15_000;
@@ -35,6 +41,7 @@ final class Round {
     private final Fleet fleet;
     private final String name;
     private final Case scenario;
+    private final List<StatusAnswer> duringOutage = new ArrayList<>();
     private List<Client> clients = List.of();
 
     Round(Lab lab, Fleet fleet, String name, Case scenario) {
@@ -65,7 +72,7 @@ final class Round {
         }
     }
 
-    private Outcome measure() {
+    private Outcome measure() throws IOException {
         long started = System.currentTimeMillis();
         List<String> leases = leases();
         assertThat(leases).as("the leases before the fault").doesNotContain("0");
@@ -102,23 +109,40 @@ final class Round {
                 observed.lostWrites(ask("changes " + name + " " + name + "-beacon")),
                 Long.parseLong(lab.operator.ask("successor " + before.term())),
                 lab.awaitLeader().term() - before.term(),
-                status);
+                status,
+                List.copyOf(duringOutage));
     }
 
     /** Holds the fault until a lease without renewals has ended. Returns the exit code of {@code muster status}. */
-    private int hold(Faults faults) {
-
+    private int hold(Faults faults) throws IOException {
         CompletableFuture<String> status = CompletableFuture.supplyAsync(
                 () -> lab.operator.ask("status " + statusFile().getFileName()),
                 CompletableFuture.delayedExecutor(statusDelay(), TimeUnit.MILLISECONDS));
         scenario.fault().accept(faults);
         Faults.holdUntil(faults.start() + HOLD_MILLIS);
+        holdWhileWritesFail(faults);
         // A new leader gives each lease its whole ttl again.
         long serving = scenario.claims().contains(Case.Claim.NO_ELECTION)
                 ? faults.start()
                 : observed().firstWriteDuring(faults).orElse(faults.start());
         Faults.holdUntil(serving + HOLD_MILLIS + EXPIRY_MILLIS);
         return Integer.parseInt(status.join());
+    }
+
+    /** Lets an outage last, and repeats {@code muster status} meanwhile. */
+    private void holdWhileWritesFail(Faults faults) throws IOException {
+        Path file = lab.folder.resolve(name + ".outage.txt");
+        for (long now = System.currentTimeMillis();
+                now < faults.start() + OUTAGE_MILLIS
+                        && observed()
+                                .firstAcknowledgement(now - NO_WRITE_MILLIS)
+                                .isEmpty();
+                now = System.currentTimeMillis()) {
+            int exitCode = Integer.parseInt(lab.operator.ask("status " + file.getFileName()));
+            duringOutage.add(new StatusAnswer(
+                    Observations.span(now, System.currentTimeMillis()), exitCode, Files.readString(file)));
+            Faults.holdUntil(now + STATUS_MILLIS);
+        }
     }
 
     private long statusDelay() {

@@ -51,12 +51,13 @@
  * </ul>
  *
  * <p>A fault lasts 10.5 s beyond the first write that succeeds in it. By then, a lease or lock with the default ttl and
- * without renewals is lost.
+ * without renewals is lost. If no write succeeds, the fault lasts 45 s, and {@code muster status} runs every 3 s.
  *
  * <h2>Cases</h2>
  *
  * <p><b>Each case fails if an acknowledged write, or a lease or lock with the default ttl, is lost,</b> or if its fault
- * hits no packet and no process. The list names two exceptions for locks.
+ * hits no packet and no process. The list names the exceptions for locks. A case also fails if {@code muster status}
+ * exits with 0 after all writes have failed for 15 s.
  *
  * <ul>
  *   <li>{@code delay}: 20 ms each way between nodes. Further claim: no election.
@@ -71,6 +72,8 @@
  *   <li>{@code mtu}: the leader's packets of more than 1,450 bytes reach no node. Further claim: each write within 6 s.
  *   <li>{@code mtu-all}: the same between all nodes. Further claim: {@code muster status} names the MTU after 20 s;
  *       locks may be lost.
+ *   <li>{@code all-cut-off}, {@code raft-ports}: no node reaches another, or its Raft port. Further claim: all writes
+ *       fail, so that the check of {@code muster status} applies; locks may be lost.
  *   <li>{@code dead-flows}: one follower is gone, and the connection with entries to the other is dead. Further claim:
  *       each write within 6 s.
  *   <li>{@code client-port}: the leader's client port is blocked. Further claim: each write within 6 s.
@@ -103,6 +106,7 @@
  *   <li>{@code lost at default/5 s}: leases and locks, by their ttl.
  *   <li>{@code elections}, {@code status}, {@code failed}: the rise of the term, the exit code of {@code muster status}
  *       during the fault, and the calls that a writer had to repeat.
+ *   <li>{@code health-checks}: how often {@code muster status} ran after all writes had failed for 15 s.
  *   <li>{@code new leader after}: from the command that makes the fault until a new leader proposes its event
  *       {@code LEADER_CHANGED}. The first acknowledgement and the slowest writers count from then.
  * </ul>
