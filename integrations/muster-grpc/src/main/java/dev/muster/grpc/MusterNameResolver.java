@@ -20,6 +20,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +47,7 @@ final class MusterNameResolver extends NameResolver {
 
     /** The policies of gRPC keep their connections after an empty list or an error. They give them up for this, to which none is possible. */
     private static final List<EquivalentAddressGroup> NOWHERE =
-            List.of(new EquivalentAddressGroup(InetSocketAddress.createUnresolved("no-selected-instance.invalid", 0)));
+            List.of(new EquivalentAddressGroup(InetSocketAddress.createUnresolved("no-serving-instance.invalid", 0)));
 
     static {
         WeightedBalancer.register();
@@ -212,19 +213,21 @@ final class MusterNameResolver extends NameResolver {
     // ---- the channel
 
     /**
-     * If no new address is known yet, the channel keeps the previous ones: their instances may still finish their work. With a selector
-     * it does not, because an instance at such an address may be one that must get no call.
+     * Passes the addresses of the preferred zone, with the others as its fallback. If the list has no known address, withdraws the previous
+     * ones: their instances must get no further call, and another program may take their ports.
      */
     private void publish(ServiceSnapshot list) {
-        List<EquivalentAddressGroup> addresses = target.destinations(list)
-                .filter(each -> !hosts.addressesOf(each.host()).isEmpty())
-                .map(each -> target.group(each, hosts.addressesOf(each.host())))
-                .toList();
-        if (!addresses.isEmpty()) {
-            publishAddresses(addresses, Attributes.EMPTY);
+        List<EquivalentAddressGroup> preferred = addresses(list, target::prefers);
+        List<EquivalentAddressGroup> others = addresses(list, Predicate.not(target::prefers));
+        if (!preferred.isEmpty()) {
+            publishAddresses(preferred, WeightedBalancer.withFallback(others));
             return;
         }
-        if (channelHasAddresses && !target.selector().selectsAll()) {
+        if (!others.isEmpty()) {
+            publishAddresses(others, Attributes.EMPTY);
+            return;
+        }
+        if (channelHasAddresses) {
             publishAddresses(List.of(), WeightedBalancer.WITHDRAWAL);
         }
         if (!hosts.isBusy()) {
@@ -232,6 +235,14 @@ final class MusterNameResolver extends NameResolver {
                     problem(list) + (target.selector().selectsAll() ? "" : " (selector: " + target.selector() + ")"),
                     null);
         }
+    }
+
+    private List<EquivalentAddressGroup> addresses(ServiceSnapshot list, Predicate<Target.Destination> filter) {
+        return target.destinations(list)
+                .filter(each ->
+                        filter.test(each) && !hosts.addressesOf(each.host()).isEmpty())
+                .map(each -> target.group(each, hosts.addressesOf(each.host())))
+                .toList();
     }
 
     private String problem(ServiceSnapshot list) {

@@ -5,12 +5,11 @@ import dev.muster.client.InstanceSelector;
 import dev.muster.client.MusterClient;
 import dev.muster.config.SecretFile;
 import dev.muster.config.TokenFile;
-import dev.muster.tls.TlsFiles;
 import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
 import java.net.InetAddress;
 import java.net.URI;
-import java.util.Arrays;
+import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -23,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * Resolves gRPC targets with the scheme {@code muster}:
  *
  * <pre>{@code
- * ManagedChannelBuilder.forTarget("muster:///orders")                  // a service in the default namespace
+ * ManagedChannelBuilder.forTarget("muster:///orders")                  // a service in the namespace of the client
  * ManagedChannelBuilder.forTarget("muster:///team-a/orders")           // in another namespace
  * ManagedChannelBuilder.forTarget("muster:///orders?endpoint=admin")   // another endpoint than the first one for gRPC
- * ManagedChannelBuilder.forTarget("muster:///orders?zone=eu-1")        // instances of this zone, if any of them serves
+ * ManagedChannelBuilder.forTarget("muster:///orders?zone=eu-1")        // instances of this zone, while one is connected
  * ManagedChannelBuilder.forTarget("muster:///orders?selector=!canary") // only instances that match
  * ManagedChannelBuilder.forTarget("muster:///orders?authority=host")   // certificates contain the hosts of the instances
  * }</pre>
@@ -35,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The channel follows the registry: a new instance receives calls within milliseconds, and a draining one no further
  * calls. While no node of the registry is reachable, the channel uses the last known list, also after a time without calls. If
- * a service has no instance, calls fail at once and say so.
+ * a service has no serving instance, new calls fail at once and say so, and running calls finish.
  *
  * <p>With TLS, the certificate of each instance has to contain the name of the service, here {@code orders}. With
  * {@code authority=host}, it has to contain the host under which the instance is registered.
@@ -51,9 +50,8 @@ import org.jspecify.annotations.Nullable;
  *         .defaultServiceConfig(config)
  * }</pre>
  *
- * <p>gRPC finds this class itself. It then connects to the nodes in the environment variable {@code MUSTER_ENDPOINTS}, or on
- * this host, with the token in {@code MUSTER_TOKEN} and the TLS files in {@code MUSTER_CACERT}, {@code MUSTER_CERT} and
- * {@code MUSTER_KEY}, if any. To use another client, register it once:
+ * <p>gRPC finds this class itself. Its client then has the {@linkplain MusterClient.Builder#environment settings of the environment},
+ * and the token in {@code MUSTER_TOKEN}. Without {@code MUSTER_ENDPOINTS}, it connects to the nodes on this host. To use another client, register it once:
  *
  * <pre>{@code
  * NameResolverRegistry.getDefaultRegistry().register(new MusterNameResolverProvider(client));
@@ -65,9 +63,10 @@ import org.jspecify.annotations.Nullable;
  * <p>With {@code grpc-services} on the class path, calls avoid instances whose health service reports that they do not
  * serve. gRPC logs an error if a server has no health service, and calls it all the same.
  *
- * <p>An instance with the weight 0 gets no calls even if there are no others. With the policy {@code round_robin}, all
- * positive weights count the same. A selector holds with the policies of gRPC, too, but when no instance matches any
- * more, their error names an unresolved address in place of the selector.
+ * <p>An instance with the weight 0 gets no calls even if there are no others. The policies of gRPC, too, call only
+ * listed instances, but their error may name an unresolved address in place of the reason. They ignore positive weights,
+ * use other zones only if the preferred one has no serving instance, and keep their backoff for an instance that restarts
+ * without leaving the list.
  *
  * <p>Thread-safe.
  */
@@ -189,27 +188,18 @@ public final class MusterNameResolverProvider extends NameResolverProvider {
         @Override
         public synchronized MusterClient get() {
             if (client == null) {
-                String endpoints = variable("MUSTER_ENDPOINTS");
                 MusterClient.Builder builder = MusterClient.builder()
                         .clientName("muster-grpc")
-                        .endpoints(
-                                endpoints.isBlank()
-                                        ? new String[] {"127.0.0.1:7440", "127.0.0.1:7450", "127.0.0.1:7460"}
-                                        : Arrays.stream(endpoints.split(",", -1))
-                                                .map(String::strip)
-                                                .toArray(String[]::new));
-                Optional<TlsFiles> tls =
-                        TlsFiles.parse(variable("MUSTER_CACERT"), variable("MUSTER_CERT"), variable("MUSTER_KEY"));
-                tls.ifPresent(builder::tls);
-                tls.flatMap(TlsFiles::key).flatMap(SecretFile::warning).ifPresent(LOG::warning);
+                        .endpoints("127.0.0.1:7440", "127.0.0.1:7450", "127.0.0.1:7460")
+                        .environment();
+                Optional.of(System.getenv().getOrDefault("MUSTER_KEY", "").strip())
+                        .filter(key -> !key.isEmpty())
+                        .flatMap(key -> SecretFile.warning(Path.of(key)))
+                        .ifPresent(LOG::warning);
                 TokenFile.find("", System.getenv(), LOG::warning).ifPresent(builder::token);
                 client = builder.connect();
             }
             return client;
-        }
-
-        private static String variable(String name) {
-            return System.getenv().getOrDefault(name, "").strip();
         }
     }
 }

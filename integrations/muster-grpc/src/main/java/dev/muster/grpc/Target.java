@@ -38,8 +38,8 @@ record Target(
         InstanceSelector selector) {
     private static final String PROTOCOL = "grpc";
 
-    /** The endpoint of an instance that gets calls, and the weight of that instance. */
-    record Destination(Endpoint endpoint, int weight) {
+    /** An instance that may get calls, and its endpoint for them. */
+    record Destination(ServiceInstance instance, Endpoint endpoint) {
         String host() {
             return endpoint.host();
         }
@@ -86,17 +86,16 @@ record Target(
                 + " with ?endpoint=NAME&zone=NAME&selector=CONDITIONS&authority=host if needed)");
     }
 
-    /** Returns the serving instances with a weight: of the preferred zone, or of all if none of them is there. */
+    /** Returns the serving instances of all zones that have a weight and the endpoint. */
     Stream<Destination> destinations(ServiceSnapshot list) {
-        List<ServiceInstance> all = list.serving().stream()
+        return list.serving().stream()
                 .filter(instance -> instance.weight() > 0)
-                .toList();
-        List<ServiceInstance> near =
-                all.stream().filter(instance -> instance.zone().equals(zone)).toList();
-        return (zone.isEmpty() || near.isEmpty() ? all : near)
-                .stream()
-                        .flatMap(instance ->
-                                endpointOf(instance).map(found -> new Destination(found, instance.weight())).stream());
+                .flatMap(instance -> endpointOf(instance).map(found -> new Destination(instance, found)).stream());
+    }
+
+    /** Returns whether the destination is in the preferred zone. Without one, all destinations are preferred. */
+    boolean prefers(Destination destination) {
+        return zone.isEmpty() || destination.instance().zone().equals(zone);
     }
 
     private Optional<Endpoint> endpointOf(ServiceInstance instance) {
@@ -109,7 +108,9 @@ record Target(
 
     /** Describes an instance to gRPC, which connects to one of the addresses. */
     EquivalentAddressGroup group(Destination of, List<InetAddress> addresses) {
-        Attributes.Builder attributes = Attributes.newBuilder().set(WeightedBalancer.WEIGHT, of.weight());
+        Attributes.Builder attributes = Attributes.newBuilder()
+                .set(ConnectedInstances.WEIGHT, of.instance().weight())
+                .set(ConnectedInstances.INCARNATION, of.instance().listing().incarnation());
         if (hostAuthority) {
             attributes.set(
                     EquivalentAddressGroup.ATTR_AUTHORITY_OVERRIDE,

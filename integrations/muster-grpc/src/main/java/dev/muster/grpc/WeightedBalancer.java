@@ -8,26 +8,27 @@ import io.grpc.LoadBalancer;
 import io.grpc.LoadBalancerProvider;
 import io.grpc.LoadBalancerRegistry;
 import io.grpc.Status;
-import io.grpc.util.ForwardingLoadBalancerHelper;
-import java.net.SocketAddress;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
+import io.grpc.SynchronizationContext.ScheduledHandle;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The load balancing policy {@code muster_weighted}: round robin with the weights of the registry. Each instance has a policy
- * {@code round_robin} of its own, which connects to it and, with {@code grpc-services}, watches its health. Confined to the
- * synchronization context of the channel.
+ * The load balancing policy {@code muster_weighted}: round robin with the weights of the registry. While no instance of the list is
+ * connected, it also connects to the instances of the fallback, and calls those. Confined to the synchronization context of the channel.
  */
 final class WeightedBalancer extends LoadBalancer {
     static final String POLICY = "muster_weighted";
 
-    /** The positive weight of an instance. Addresses of other name resolvers have none, and get equal shares. */
-    static final Attributes.Key<Integer> WEIGHT = Attributes.Key.create("dev.muster.weight");
+    /** The time for which calls wait for a connection in the preferred zone. A host that has vanished refuses no connection. */
+    private static final long FALLBACK_AFTER_MILLIS = 1_000;
+
+    /** The instances of the other zones. They are an attribute, because the policies of gRPC would call all addresses of the list alike. */
+    private static final Attributes.Key<List<EquivalentAddressGroup>> FALLBACK =
+            Attributes.Key.create("dev.muster.fallback");
 
     private static final Attributes.Key<Boolean> WITHDRAWN = Attributes.Key.create("dev.muster.withdrawn");
 
@@ -35,16 +36,20 @@ final class WeightedBalancer extends LoadBalancer {
     static final Attributes WITHDRAWAL =
             Attributes.newBuilder().set(WITHDRAWN, true).build();
 
-    private static final String INSTANCE_POLICY = "round_robin";
     private static final Provider PROVIDER = new Provider();
 
     private final Helper channel;
-    private Map<Set<SocketAddress>, Instance> instances = Map.of();
-    /** Whether a list is being passed to the instances. The channel gets one picker afterwards. */
-    private boolean isUpdating;
+    private final ConnectedInstances preferred;
+    /** Empty while the preferred instances work. */
+    private final ConnectedInstances fallback;
+
+    private @Nullable ResolvedAddresses newest;
+    private @Nullable ScheduledHandle fallbackTimer;
 
     private WeightedBalancer(Helper channel) {
         this.channel = channel;
+        this.preferred = new ConnectedInstances(channel, this::publish);
+        this.fallback = new ConnectedInstances(channel, this::publish);
     }
 
     /** Makes the policy known to gRPC; further calls change nothing. A file in {@code META-INF/services} can get lost in a packed JAR. */
@@ -52,11 +57,16 @@ final class WeightedBalancer extends LoadBalancer {
         LoadBalancerRegistry.getDefaultRegistry().register(PROVIDER);
     }
 
+    /** Returns the attributes of a list with this fallback. */
+    static Attributes withFallback(List<EquivalentAddressGroup> others) {
+        return Attributes.newBuilder().set(FALLBACK, others).build();
+    }
+
     @Override
     public Status acceptResolvedAddresses(ResolvedAddresses list) {
         if (list.getAttributes().get(WITHDRAWN) != null) {
             shutdown();
-            channel.updateBalancingState(ConnectivityState.CONNECTING, Always.WAIT);
+            channel.updateBalancingState(ConnectivityState.CONNECTING, FixedPicker.WAIT);
             return Status.OK;
         }
         if (list.getAddresses().isEmpty()) {
@@ -64,21 +74,11 @@ final class WeightedBalancer extends LoadBalancer {
             handleNameResolutionError(problem);
             return problem;
         }
-        Map<Set<SocketAddress>, Instance> gone = new HashMap<>(instances);
-        Map<Set<SocketAddress>, Instance> listed = new LinkedHashMap<>();
-        isUpdating = true;
-        for (EquivalentAddressGroup group : list.getAddresses()) {
-            // Of several instances at the same addresses, the first one counts.
-            Set<SocketAddress> addresses = Set.copyOf(group.getAddresses());
-            if (!listed.containsKey(addresses)) {
-                Instance instance = Objects.requireNonNullElseGet(gone.remove(addresses), Instance::new);
-                listed.put(addresses, instance);
-                instance.update(group, list);
-            }
+        newest = list;
+        preferred.update(list.getAddresses(), list);
+        if (!fallback.isEmpty()) {
+            updateFallback();
         }
-        instances = listed;
-        gone.values().forEach(instance -> instance.policy.shutdown());
-        isUpdating = false;
         publish();
         return Status.OK;
     }
@@ -87,98 +87,75 @@ final class WeightedBalancer extends LoadBalancer {
     @Override
     public void handleNameResolutionError(Status error) {
         if (ready().isEmpty()) {
-            channel.updateBalancingState(ConnectivityState.TRANSIENT_FAILURE, new Always(PickResult.withError(error)));
+            channel.updateBalancingState(
+                    ConnectivityState.TRANSIENT_FAILURE, new FixedPicker(PickResult.withError(error)));
         }
     }
 
     @Override
     public void shutdown() {
-        Map<Set<SocketAddress>, Instance> gone = instances;
-        instances = Map.of();
-        gone.values().forEach(instance -> instance.policy.shutdown());
+        newest = null;
+        preferred.clear();
+        endFallback();
     }
 
-    private List<WeightedPicker.Share> ready() {
-        return instances.values().stream()
-                .filter(instance -> instance.state == ConnectivityState.READY)
-                .map(instance -> new WeightedPicker.Share(instance.picker, instance.weight))
-                .toList();
-    }
-
+    /** Passes the state of the connections to the channel. */
     private void publish() {
-        if (isUpdating || instances.isEmpty()) {
-            return;
-        }
+        adjustFallback();
         List<WeightedPicker.Share> ready = ready();
+        Optional<SubchannelPicker> failure = preferred
+                .failure()
+                .filter(picker -> fallback.isEmpty() || fallback.failure().isPresent());
         if (!ready.isEmpty()) {
             channel.updateBalancingState(
                     ConnectivityState.READY, new WeightedPicker(ready, ThreadLocalRandom.current()));
-        } else if (instances.values().stream().allMatch(each -> each.state == ConnectivityState.TRANSIENT_FAILURE)) {
-            // Calls fail with the error of the first instance.
-            channel.updateBalancingState(
-                    ConnectivityState.TRANSIENT_FAILURE,
-                    instances.values().iterator().next().picker);
+        } else if (failure.isPresent()) {
+            channel.updateBalancingState(ConnectivityState.TRANSIENT_FAILURE, failure.get());
         } else {
-            channel.updateBalancingState(ConnectivityState.CONNECTING, Always.WAIT);
+            channel.updateBalancingState(ConnectivityState.CONNECTING, FixedPicker.WAIT);
         }
     }
 
-    /** One instance. To its policy, it is the channel. */
-    private final class Instance extends ForwardingLoadBalancerHelper {
-        private ConnectivityState state = ConnectivityState.CONNECTING;
-        private SubchannelPicker picker = Always.WAIT;
-        private int weight = 1;
-        private final LoadBalancer policy = instancePolicy().newLoadBalancer(this);
+    private List<WeightedPicker.Share> ready() {
+        List<WeightedPicker.Share> near = preferred.ready();
+        return near.isEmpty() ? fallback.ready() : near;
+    }
 
-        void update(EquivalentAddressGroup group, ResolvedAddresses list) {
-            weight = Objects.requireNonNullElse(group.getAttributes().get(WEIGHT), 1);
-            // The policy only refuses an empty list.
-            var unused = policy.acceptResolvedAddresses(list.toBuilder()
-                    .setAddresses(GrpcVersion.failsWithGroups() ? split(group) : List.of(group))
-                    .setLoadBalancingPolicyConfig(null)
-                    .build());
-        }
-
-        @Override
-        public void updateBalancingState(ConnectivityState newState, SubchannelPicker newPicker) {
-            state = newState;
-            picker = newPicker;
-            publish();
-        }
-
-        @Override
-        protected Helper delegate() {
-            return channel;
+    /** Begins the fallback when all preferred instances have failed or are late, and ends it when one of them is connected. */
+    private void adjustFallback() {
+        if (!preferred.ready().isEmpty() || otherZones().isEmpty()) {
+            endFallback();
+        } else if (fallback.isEmpty() && preferred.failure().isPresent()) {
+            updateFallback();
+        } else if (fallback.isEmpty() && fallbackTimer == null) {
+            fallbackTimer = channel.getSynchronizationContext()
+                    .schedule(
+                            () -> {
+                                updateFallback();
+                                publish();
+                            },
+                            FALLBACK_AFTER_MILLIS,
+                            TimeUnit.MILLISECONDS,
+                            channel.getScheduledExecutorService());
         }
     }
 
-    /** The instance then gets a connection at each of its addresses, and still the same share of calls. */
-    private static List<EquivalentAddressGroup> split(EquivalentAddressGroup group) {
-        return group.getAddresses().stream()
-                .map(address -> new EquivalentAddressGroup(address, group.getAttributes()))
-                .toList();
+    private void updateFallback() {
+        fallback.update(otherZones(), Objects.requireNonNull(newest));
     }
 
-    private static LoadBalancerProvider instancePolicy() {
-        LoadBalancerProvider found = LoadBalancerRegistry.getDefaultRegistry().getProvider(INSTANCE_POLICY);
-        return Objects.requireNonNull(
-                found,
-                "gRPC has no policy " + INSTANCE_POLICY + "; in a packed JAR, merge the files in META-INF/services");
+    private void endFallback() {
+        if (fallbackTimer != null) {
+            fallbackTimer.cancel();
+            fallbackTimer = null;
+        }
+        fallback.clear();
     }
 
-    private static final class Always extends SubchannelPicker {
-        static final Always WAIT = new Always(PickResult.withNoResult());
-
-        private final PickResult result;
-
-        Always(PickResult result) {
-            this.result = result;
-        }
-
-        @Override
-        public PickResult pickSubchannel(PickSubchannelArgs call) {
-            return result;
-        }
+    private List<EquivalentAddressGroup> otherZones() {
+        return newest == null
+                ? List.of()
+                : Objects.requireNonNullElse(newest.getAttributes().get(FALLBACK), List.of());
     }
 
     private static final class Provider extends LoadBalancerProvider {

@@ -27,16 +27,21 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** A gRPC server whose answers contain its name, and the authority that the caller used. */
 final class NamedServer implements AutoCloseable {
+    /** A watch of this service lasts until {@link #finishLongCalls}. */
+    static final String LONG_CALL = "long-call";
+
     private static final int NAME_FIELD = 100;
     private static final int AUTHORITY_FIELD = 101;
     private static final Context.Key<String> AUTHORITY = Context.key("authority");
 
     private final Server server;
+    private final CompletableFuture<Void> endOfLongCalls = new CompletableFuture<>();
     private volatile ServingStatus status = ServingStatus.SERVING;
 
     /** Starts a server without TLS at this address. Port 0 stands for any free port. */
@@ -63,6 +68,11 @@ final class NamedServer implements AutoCloseable {
     /** Lets the health service report this status to callers that ask from now on. */
     void report(ServingStatus newStatus) {
         status = newStatus;
+    }
+
+    /** Lets each long call send a second answer, and end. */
+    void finishLongCalls() {
+        endOfLongCalls.complete(null);
     }
 
     /** Ends the server when its calls have ended. */
@@ -130,6 +140,9 @@ final class NamedServer implements AutoCloseable {
         @Override
         public void watch(HealthCheckRequest request, StreamObserver<HealthCheckResponse> observer) {
             observer.onNext(answer());
+            if (request.getService().equals(LONG_CALL)) {
+                var unused = endOfLongCalls.thenRun(Context.current().wrap(() -> check(request, observer)));
+            }
         }
 
         private HealthCheckResponse answer() {
