@@ -13,6 +13,7 @@ import dev.muster.testing.TestNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,6 +24,9 @@ import org.junit.jupiter.api.Timeout;
 final class MajorityRestartTest {
     private static final Duration TTL = Duration.ofSeconds(3);
     private static final String SERVICE = "absent";
+
+    /** How long the instance of an absent client stays after a restart of a majority. */
+    private static final Duration WAIT = Duration.ofSeconds(65);
 
     /** Well below the wait after a restart of a majority. */
     private static final Duration SOON = Duration.ofSeconds(35);
@@ -57,16 +61,23 @@ final class MajorityRestartTest {
     @Test
     void rollingRestartOfEachLeaderKeepsNothing() {
         try (TestCluster cluster = cluster("rolling", 3)) {
-            // The session has to outlast the restarts, so that no leader knows it as returned.
-            Holders.ofRegistration(cluster, SERVICE, SERVICE, Duration.ofSeconds(10))
+            // The ttl is longer than the restart of one node. Each new leader restarts the ttl.
+            Holders.ofRegistration(cluster, SERVICE, SERVICE, Duration.ofSeconds(15))
                     .kill();
-            for (int i = 0; i < 3; i++) {
-                TestNode leader = cluster.awaitLeader();
-                leader.stop();
-                leader.restart();
-            }
+            long start = System.nanoTime();
+            restartLeader(cluster, TestNode::stop);
+            // A majority of the nodes misses the start of a term. A leader that is stopped does not, because it hands
+            // over first.
+            restartLeader(cluster, TestNode::kill);
+            restartLeader(cluster, TestNode::kill);
+            assertThat(isListed(cluster.client()))
+                    .as("the instance has outlasted the restarts, so that a wait could keep it")
+                    .isTrue();
 
             assertEndsSoon(cluster);
+            assertThat(Duration.ofNanos(System.nanoTime() - start))
+                    .as("the time since the first restart, in which no wait can have ended")
+                    .isLessThan(WAIT);
         }
     }
 
@@ -86,6 +97,13 @@ final class MajorityRestartTest {
 
     private static TestCluster cluster(String name, int nodes) {
         return TestCluster.named("restart-" + name).nodes(nodes).start();
+    }
+
+    private static void restartLeader(TestCluster cluster, Consumer<TestNode> end) {
+        TestNode leader = cluster.awaitLeader();
+        end.accept(leader);
+        cluster.awaitLeader();
+        leader.restart();
     }
 
     private static void restartTogether(TestCluster cluster, List<TestNode> nodes, Child... dying) {
