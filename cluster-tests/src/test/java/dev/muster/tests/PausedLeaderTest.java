@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 
 /** Paused leaders, and leaders whose followers are paused. A pause isolates a node without network faults. */
 @ClusterTest
-@Tag("system")
+@Tag("integration")
 final class PausedLeaderTest {
     private static final Logger LOG = LoggerFactory.getLogger(PausedLeaderTest.class);
     /** A session TTL. A client connects to another node after a third of this time without an answer. */
