@@ -31,6 +31,11 @@ final class Release {
         }
     }
 
+    /** Whether this is the last release that was recorded. */
+    boolean isPrevious() {
+        return all().noneMatch(other -> other.folder.compareTo(folder) > 0);
+    }
+
     /** Whether a file was recorded. Later releases record more files. */
     boolean has(String file) {
         return Files.exists(folder.resolve(file));

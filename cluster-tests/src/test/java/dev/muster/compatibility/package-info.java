@@ -2,13 +2,13 @@
 /**
  * Tests that this release opens the data of earlier releases and keeps the names that users rely on. The expected
  * results are in {@code src/test/resources/compatibility}, one folder for each release, and are recorded by {@code
- * record-fixtures.sh}. Start here: {@link dev.muster.compatibility.RecordedDataTest}.
+ * record-fixtures.sh}. Start here: {@link dev.muster.compatibility.RecordedData}.
  *
  * <p>Each test checks a part of the recorded data:
  *
  * <ul>
  *   <li>{@code RecordedDataTest}: data directories of nodes and keepers, the history of a keeper, backups, disk caches, the JSON output of
- *       commands.
+ *       commands. It has the previous release, and {@code OlderRecordedDataTest} the others.
  *   <li>{@code RecordedListsTest}: Java API of all libraries, commands, exit codes, columns, settings, metrics, Spring
  *       properties, {@code hosts.sh}, names of locks, files of an installation.
  *   <li>{@code RecordedListsTest}: checks, their results and who runs them; {@code sites.yaml}, copies and reports;

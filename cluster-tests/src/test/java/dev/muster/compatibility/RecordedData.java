@@ -1,0 +1,356 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import dev.muster.backup.Restore;
+import dev.muster.cli.InProcessCli;
+import dev.muster.cli.output.InstanceView;
+import dev.muster.client.MusterClient;
+import dev.muster.client.ServiceView;
+import dev.muster.support.Child;
+import dev.muster.support.PortBlock;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * The current release opens the data of an earlier release and shows everything that the earlier release showed. The subclasses
+ * select the releases, so that the gate runs only the previous one. A test has no case if none of them has recorded its files.
+ */
+@Timeout(value = 4, unit = TimeUnit.MINUTES)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class RecordedData {
+    private static final Duration LONGEST_START = Duration.ofMinutes(3);
+    /** Fields that change with time. */
+    private static final Pattern CHANGING =
+            Pattern.compile("revision|(.*\\.)?(ageMillis|sinceMillis|rate\\.(ceiling|safePoint|lastsUntil))");
+    /** A restored cluster begins a new epoch, and held leases get their full time again. */
+    private static final Pattern CHANGED_BY_RESTORE = Pattern.compile(CHANGING + "|epochId|epochOrdinal|held");
+    /** A unit gets another automatic port if the keeper of a parallel test uses the recorded one. */
+    private static final Pattern CHANGING_OR_PORT = Pattern.compile(CHANGING + "|.*\\.ports\\.http");
+
+    private static final String RESTRICTED = "node-restricted";
+    private static final String RESTORED = "node-restored";
+    private static final String DEPLOYED = "keeper-deployed";
+    private static final String HISTORY = "keeper-history";
+    private static final String AFTER_CHANGE = "backup-after-change";
+    /** These print no JSON, or need a keeper in place of a node. */
+    private static final List<String> WITHOUT_JSON = List.of("checker", "help", "keeper", "tour");
+
+    @TempDir
+    private Path folder;
+
+    abstract Stream<Release> releases();
+
+    Stream<Release> previousRelease() {
+        return releases().filter(Release::isPrevious);
+    }
+
+    Stream<Release> restrictedReleases() {
+        return releases().filter(release -> release.has(RESTRICTED + ".txt"));
+    }
+
+    Stream<Release> restoredReleases() {
+        return releases().filter(release -> release.has(RESTORED + ".txt"));
+    }
+
+    Stream<Release> deployingReleases() {
+        return releases().filter(release -> release.has(DEPLOYED + ".txt"));
+    }
+
+    Stream<Release> releasesWithHistory() {
+        return releases().filter(release -> release.has(HISTORY + ".txt"));
+    }
+
+    Stream<Release> releasesWithBackupsAfterChanges() {
+        return releases().filter(release -> release.has(AFTER_CHANGE + ".zip"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void dataOfAKilledNode(Release release) throws IOException, InterruptedException {
+        assertNodeContinues(release, "node-killed");
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void dataOfAStoppedNodeWithASnapshot(Release release) throws IOException, InterruptedException {
+        assertNodeContinues(release, "node-stopped");
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void savedBackup(Release release) throws IOException, InterruptedException {
+        assertBackupIsRestored(release, "backup-saved", "file");
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void followedBackup(Release release) throws IOException, InterruptedException {
+        assertBackupIsRestored(release, "backup-followed", "");
+    }
+
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("releasesWithBackupsAfterChanges")
+    void backupAfterAChangeHasTheKeyspace(Release release) throws IOException, InterruptedException {
+        Path files = release.unpack(AFTER_CHANGE, folder);
+        Path last;
+        try (Stream<Path> backups = Files.list(files.resolve("backups"))) {
+            last = backups.filter(file -> file.toString().endsWith(".backup"))
+                    .max(Path::compareTo)
+                    .orElseThrow();
+        }
+        assertThat(last.toString()).endsWith(".after-change.backup");
+        Restore.into(folder.resolve("restored"), last);
+        for (Path data : List.of(files.resolve("data"), folder.resolve("restored"))) {
+            try (OpenedNode node = OpenedNode.open(data)) {
+                JsonObject keys =
+                        Answers.of(node.endpoint(), files).to("keys ls").getAsJsonObject();
+                assertThat(keys.getAsJsonArray("keyspaces").asList())
+                        .extracting(keyspace -> text(keyspace, "keyspace"))
+                        .containsExactly("late");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void dataOfAKeeper(Release release) throws IOException {
+        Path files = release.unpack("keeper", folder);
+        Path routes = files.resolve("orders.conf");
+        String recordedRoutes = Files.readString(routes);
+        Files.delete(routes);
+        Child keeper = startKeeper(files);
+        try {
+            keeper.awaitOutput("supervising the units", LONGEST_START);
+            assertSameAnswers(release.answers("keeper"), Answers.of("none", files), CHANGING_OR_PORT);
+            assertThat(routes).hasContent(recordedRoutes);
+        } finally {
+            keeper.kill();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("deployingReleases")
+    void keeperStartsTheLastManifestThatWorked(Release release) throws IOException {
+        Path files = release.unpack(DEPLOYED, folder);
+        Answers answers = Answers.of("none", files);
+        Child keeper = startKeeper(files);
+        try {
+            keeper.awaitOutput("supervising the units", LONGEST_START);
+            await().untilAsserted(() -> assertThat(commandsOfUnits(answers))
+                    .hasSize(2)
+                    .allMatch(command -> command.endsWith("sleep 1001")));
+            assertSameAnswers(release.answers(DEPLOYED), answers, CHANGING);
+        } finally {
+            // Units outlive their keeper.
+            InProcessCli.run(Map.of(), "keeper", "shutdown", "--data=" + files.resolve("data"));
+            keeper.kill();
+        }
+    }
+
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("releasesWithHistory")
+    void keeperKeepsItsHistoryAndRollsBackToARecordedRelease(Release release) throws IOException {
+        Path files = release.unpack(HISTORY, folder);
+        String data = "--data=" + files.resolve("data");
+        Answers answers = Answers.of("none", files);
+        Child keeper = startKeeper(files);
+        try {
+            keeper.awaitOutput("supervising the units", LONGEST_START);
+            await().untilAsserted(() -> assertSameAnswers(release.answers(HISTORY), answers, CHANGING));
+            assertThat(commandsOfUnits(answers)).singleElement().asString().endsWith("sleep 1001");
+
+            InProcessCli.Result rollback =
+                    InProcessCli.run(Map.of(), Integer.MAX_VALUE, "keeper", "rollback", "job", data);
+
+            assertThat(rollback.exitCode()).as(rollback.err()).isZero();
+            assertThat(commandsOfUnits(answers)).singleElement().asString().endsWith("sleep 1000");
+        } finally {
+            InProcessCli.run(Map.of(), "keeper", "shutdown", data);
+            keeper.kill();
+        }
+    }
+
+    private static List<String> commandsOfUnits(Answers answers) {
+        JsonObject status = answers.to("keeper ps --data FOLDER/data").getAsJsonObject();
+        return status.getAsJsonArray("units").asList().stream()
+                .filter(unit -> text(unit, "phase").equals("ready"))
+                .flatMap(unit -> ProcessHandle.of(Long.parseLong(text(unit, "pid"))).stream())
+                .flatMap(process -> process.info().commandLine().stream())
+                .toList();
+    }
+
+    private Child startKeeper(Path files) {
+        return dev.muster.testing.Release.startCurrent(
+                folder,
+                "keeper",
+                "dev.muster.keeper.Main",
+                List.of(
+                        "run",
+                        "--manifests=" + files.resolve("manifests"),
+                        "--data=" + files.resolve("data"),
+                        "--host=host-1",
+                        "--endpoints=none"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("restoredReleases")
+    void restoredNodeStillClosesNewKeyspaces(Release release) throws IOException, InterruptedException {
+        Path data = release.unpack(RESTORED, folder);
+        try (OpenedNode node = OpenedNode.open(data)) {
+            Answers answers = Answers.of(node.endpoint(), data);
+            assertSameAnswers(release.answers(RESTORED), answers, CHANGING);
+            assertThat(text(answers.to("keys create later"), "closed")).isEqualTo("true");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void diskCacheOfAClient(Release release) throws IOException {
+        try (PortBlock unused = PortBlock.reserve(1);
+                MusterClient client = MusterClient.builder()
+                        .endpoints("127.0.0.1:" + unused.port(0))
+                        .diskCache(release.unpack("disk-cache", folder))
+                        .connect()) {
+            for (JsonElement answer : release.answers("disk-cache").values()) {
+                JsonObject recorded = answer.getAsJsonObject();
+                ServiceView view = client.view(recorded.get("service").getAsString());
+                JsonArray instances = new JsonArray();
+                view.snapshot().all().forEach(instance -> instances.add(InstanceView.json(instance)));
+                assertThat(view.isFromDisk()).isTrue();
+                assertThat(JsonDifferences.between(recorded.get("instances"), instances, CHANGING))
+                        .isEmpty();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void jsonFieldsOfEachCommand(Release release) throws IOException, InterruptedException {
+        Path data = release.unpack("node-stopped", folder);
+        try (OpenedNode node = OpenedNode.open(data)) {
+            Answers answers = Answers.of(node.endpoint(), data);
+            release.answers("outputs")
+                    .forEach((command, recorded) -> assertThat(JsonFieldNames.of(answers.to(command, recorded)))
+                            .as(
+                                    "Scripts read the JSON of 'muster %s'. Keep each field and its type. New fields are"
+                                            + " allowed.",
+                                    command)
+                            .containsAll(JsonFieldNames.of(recorded)));
+        }
+    }
+
+    /** Otherwise a mistake in the list would show only when the next release is recorded. */
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("previousRelease")
+    void listForTheNextReleaseRunsAndHasEachNewCommand(Release last) throws IOException, InterruptedException {
+        Path recording = Path.of("src/test/resources/recording");
+        List<String> lines = Files.readAllLines(recording.resolve("outputs.txt"));
+        List<String> known = commands(last.lines("commands.txt"));
+        assertThat(commands(CommandNames.names()))
+                .filteredOn(command -> !known.contains(command) && !WITHOUT_JSON.contains(command.split(" ", -1)[0]))
+                .filteredOn(command -> lines.stream().noneMatch(line -> (line + " ").startsWith(command + " ")))
+                .as("new commands that recording/outputs.txt lacks")
+                .isEmpty();
+
+        try (OpenedNode node = OpenedNode.open(last.unpack("node-stopped", folder))) {
+            Files.write(folder.resolve("instances.yaml"), Files.readAllBytes(recording.resolve("instances.yaml")));
+            Answers answers = Answers.of(node.endpoint(), folder);
+            lines.forEach(line ->
+                    assertThat(answers.to(line).isJsonPrimitive()).as(line).isFalse());
+        }
+    }
+
+    private static List<String> commands(Collection<String> names) {
+        return names.stream()
+                .filter(name -> name.contains(" requires: "))
+                .map(name -> name.replaceAll("^muster | ?requires: .*", ""))
+                .toList();
+    }
+
+    /** The registry was founded with TLS, so that callers without credentials may do nothing. */
+    @ParameterizedTest
+    @MethodSource("restrictedReleases")
+    void accessStaysRestrictedAndTokensStayValid(Release release) throws IOException, InterruptedException {
+        Path files = release.unpack(RESTRICTED, folder);
+        try (OpenedNode node = OpenedNode.open(files.resolve("data"))) {
+            Answers answers = Answers.of(node.endpoint(), files, files.resolve("token"));
+            assertSameAnswers(release.answers(RESTRICTED), answers, CHANGING);
+            assertThatThrownBy(() -> Answers.of(node.endpoint(), files).to("services ls"))
+                    .hasMessageContaining("a caller without credentials lacks the permission");
+        }
+    }
+
+    private void assertNodeContinues(Release release, String name) throws IOException, InterruptedException {
+        Map<String, JsonElement> recorded = release.answers(name);
+        Path data = release.unpack(name, folder);
+        try (OpenedNode node = OpenedNode.open(data)) {
+            Answers answers = Answers.of(node.endpoint(), data);
+            if (recorded.containsKey("services get once --all")) {
+                // If the node executed it again, the instance had another revision.
+                KeyedWrite.send(node.endpoint());
+            }
+            assertSameAnswers(recorded, answers, CHANGING);
+            assertEventsAreComplete(answers);
+            for (JsonElement keyspace :
+                    recorded.get("keys ls").getAsJsonObject().getAsJsonArray("keyspaces")) {
+                assertNumbersContinue(text(keyspace, "keyspace"), text(keyspace, "next"), answers);
+            }
+        }
+    }
+
+    private void assertBackupIsRestored(Release release, String name, String backup)
+            throws IOException, InterruptedException {
+        Path files = release.unpack(name, folder);
+        Path data = folder.resolve("restored");
+        Restore.into(data, files.resolve(backup));
+        try (OpenedNode node = OpenedNode.open(data)) {
+            assertSameAnswers(release.answers(name), Answers.of(node.endpoint(), files), CHANGED_BY_RESTORE);
+        }
+    }
+
+    private static void assertSameAnswers(Map<String, JsonElement> recorded, Answers answers, Pattern ignored) {
+        recorded.forEach((command, answer) -> assertThat(JsonDifferences.between(answer, answers.to(command), ignored))
+                .as("output of 'muster %s' compared with the recorded output", command)
+                .isEmpty());
+    }
+
+    /** The sequence numbers of events begin with 1 and have no gaps. */
+    private static void assertEventsAreComplete(Answers answers) {
+        JsonArray events =
+                answers.to("events ls --limit 1000000").getAsJsonObject().getAsJsonArray("events");
+        for (int i = 0; i < events.size(); i++) {
+            assertThat(text(events.get(i), "sequence")).isEqualTo(Integer.toString(i + 1));
+        }
+    }
+
+    /** The next number is the recorded one; an exhausted keyspace has none. */
+    private static void assertNumbersContinue(String keyspace, String next, Answers answers) {
+        if (!next.isEmpty()) {
+            assertThat(text(answers.to("keys next " + keyspace), "first")).isEqualTo(next);
+        }
+    }
+
+    private static String text(JsonElement object, String field) {
+        return object.getAsJsonObject().get(field).getAsString();
+    }
+}
