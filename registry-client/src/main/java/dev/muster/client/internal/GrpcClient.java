@@ -221,9 +221,7 @@ public final class GrpcClient implements MusterClient {
     /** A client with long connections would not notice otherwise that its certificate expires or was renewed. */
     private void checkRepeatedly(NewestSslContext certificates) {
         loop.schedule(CERTIFICATE_CHECK_INTERVAL, () -> {
-            if (certificates.check()) {
-                nodePool.router().certificateReplaced();
-            }
+            nodePool.router().certificateChecked(certificates.check());
             checkRepeatedly(certificates);
         });
     }

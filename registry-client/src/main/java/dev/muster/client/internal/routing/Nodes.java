@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -100,6 +99,13 @@ public final class Nodes {
         return route.equals(routes.get(route.address()));
     }
 
+    /** Returns the routes that new calls get, in the order of their addresses. */
+    List<Route> currentRoutes() {
+        return routes.values().stream()
+                .sorted(Comparator.comparing(Route::address))
+                .toList();
+    }
+
     boolean wasJustDeposed(String address) {
         return address.equals(formerLeader) && isAvoided(formerLeader);
     }
@@ -119,9 +125,12 @@ public final class Nodes {
         }
     }
 
-    /** Makes the next call to each address use a new connection. */
-    void retireAll() {
-        new TreeSet<>(routes.keySet()).forEach(this::retire);
+    /** Makes the next call to the address of a spare route use that route. */
+    void makeCurrent(Route route) {
+        if (spareRoutes.remove(route)) {
+            retire(route.address());
+            routes.put(route.address(), route);
+        }
     }
 
     /** Replaces a connection that delivers nothing, and avoids its address. */
@@ -141,10 +150,7 @@ public final class Nodes {
 
     /** Makes the node of a working route the home. */
     void adopt(Route route) {
-        if (spareRoutes.remove(route)) {
-            retire(route.address());
-            routes.put(route.address(), route);
-        }
+        makeCurrent(route);
         avoidedUntil.remove(route.address());
         moveHome(route.address());
     }

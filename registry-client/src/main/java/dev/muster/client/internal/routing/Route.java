@@ -13,6 +13,8 @@ public final class Route {
     long writtenNanos;
     /** Whether the node has accepted the session, or a probe has shown that it would. */
     boolean isProven;
+    /** Whether the client has got another certificate since the route was created. */
+    boolean hasOldCertificate;
     /** The last leader that the node has named; empty if none. */
     String leader = "";
 

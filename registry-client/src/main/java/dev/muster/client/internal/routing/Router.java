@@ -43,6 +43,7 @@ public final class Router {
     private final Storm storm;
     private final RequestRate rate;
     private final Placement placement;
+    private final CertificateChange certificateChange;
     private final Set<Traffic> waiting = new LinkedHashSet<>();
 
     private Traffic session = new Traffic(() -> {});
@@ -64,6 +65,7 @@ public final class Router {
         this.storm = new Storm(random);
         this.rate = new RequestRate(clock);
         this.placement = new Placement(nodes, actions, clock, random);
+        this.certificateChange = new CertificateChange(nodes, actions);
         this.newTermUntilNanos = now();
     }
 
@@ -342,12 +344,16 @@ public final class Router {
     }
 
     /**
-     * The client has another certificate, which only new connections present. Running calls finish on the old ones. {@link
-     * Placement} moves the streams after a probe has shown that a new connection works.
+     * The client has checked its certificate, as it does regularly. Only new connections present a replaced one, so each check
+     * continues the {@link CertificateChange}. Running calls finish on the old connections, and {@link Placement} moves the streams.
+     *
+     * @param replaced whether the certificate differs from that of the previous check
      */
-    public void certificateReplaced() {
-        nodes.retireAll();
-        closeSpareRoutes();
+    public void certificateChecked(boolean replaced) {
+        if (replaced) {
+            certificateChange.begin();
+        }
+        certificateChange.probeSuccessors(this::closeSpareRoutes);
     }
 
     /** The cluster has these members. */
@@ -472,6 +478,7 @@ public final class Router {
             boolean used = route == session.route
                     || route == views.route
                     || route == placement.target
+                    || certificateChange.uses(route)
                     || (search != null && search.uses(route))
                     || waiting.stream().anyMatch(call -> call.route == route);
             if (!used) {

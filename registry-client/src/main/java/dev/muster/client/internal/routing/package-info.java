@@ -13,6 +13,7 @@
  *   <li>{@code Nodes} has the addresses, home, leader and term, and which nodes come last.
  *   <li>{@code Search} finds out why an answer is overdue.
  *   <li>{@code Placement} moves working streams to the leader, the home, the first home, or a node with memory.
+ *   <li>{@code CertificateChange} replaces a connection with an old certificate when its successor works.
  *   <li>{@code Storm} recognizes that all clients are returning.
  * </ul>
  *

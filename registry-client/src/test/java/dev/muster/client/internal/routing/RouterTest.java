@@ -16,6 +16,8 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The decisions of the router. Its first home is the first endpoint, and the session begins with the leader B. */
 final class RouterTest {
@@ -212,15 +214,102 @@ final class RouterTest {
         follow(B, 1, A);
         pass(Times.SETTLING);
 
-        router.certificateReplaced();
+        router.certificateChecked(true);
         router.keepAliveAnswered(Duration.ofMillis(1));
         assertThat(streams).containsExactly(old);
+        assertThat(routeOfCall()).isSameAs(old);
         assertThat(closed).isEmpty();
 
-        answers.forEach(Runnable::run);
-        router.keepAliveAnswered(Duration.ofMillis(1));
-        assertThat(streams).doesNotHaveDuplicates().extracting(Route::address).containsExactly(A, A);
+        deliverAnswers();
+        keepAlive();
+        keepAlive();
+        assertThat(streams).containsExactly(old, probed.get(0));
+        assertThat(routeOfCall()).isSameAs(probed.get(0));
         assertThat(closed).containsExactly(old);
+    }
+
+    /** The client has no stream, whose probes could bring a connection back. */
+    @ParameterizedTest
+    @EnumSource(names = {"UNREACHABLE", "NOT_READY"})
+    void callsAndLocksKeepTheirConnectionsUntilEachNodeAcceptsTheNewCertificate(State refusal) {
+        name(B, 1);
+        Route call = routeOfCall();
+        Route lock = routeOfLock();
+        reports.putAll(Map.of(A, new Report(refusal), B, new Report(refusal)));
+
+        checkCertificate(true);
+        checkCertificate(false);
+        assertThat(routeOfCall()).isSameAs(call);
+        assertThat(routeOfLock()).isSameAs(lock);
+        assertThat(probed).doesNotHaveDuplicates().extracting(Route::address).containsExactly(A, B, A, B);
+        assertThat(closed).isEqualTo(probed);
+
+        follow(B, 1, B);
+        checkCertificate(false);
+        assertThat(routeOfCall()).isSameAs(call);
+        assertThat(routeOfLock()).isSameAs(probed.get(5));
+        assertThat(closed).contains(lock).doesNotContain(call, routeOfLock());
+
+        follow(B, 1, A);
+        checkCertificate(false);
+        assertThat(routeOfCall()).isSameAs(probed.get(6));
+        assertThat(closed).contains(call).doesNotContain(routeOfCall());
+
+        checkCertificate(false);
+        assertThat(probed).as("no probe after the change").hasSize(7);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void sessionKeepsItsConnectionUntilTheNodeAcceptsTheNewCertificate(boolean busy) {
+        router = router(B, A, C);
+        follow(B, 1, A, B, C);
+        Route old = openSession();
+        router.requestsAnswered(busy ? RequestRate.BUSY_REQUESTS : 0);
+        pass(Times.SETTLING);
+        reports.put(B, new Report(State.UNREACHABLE));
+
+        checkCertificate(true);
+        keepAlive();
+        assertThat(streams).containsExactly(old);
+        assertThat(routeOfLock()).isSameAs(old);
+        assertThat(closed).doesNotContain(old);
+
+        follow(B, 1, B);
+        checkCertificate(false);
+        keepAlive();
+        keepAlive();
+        assertThat(streams).doesNotHaveDuplicates().containsExactly(old, routeOfLock());
+        assertThat(closed).contains(old);
+    }
+
+    @Test
+    void connectionThatTheSessionBringsBackIsReplacedAtTheNextCheck() {
+        Route old = openSession();
+        follow(B, 1, A);
+        pass(Times.SETTLING);
+        checkCertificate(true);
+        reports.put(A, new Report(State.NOT_READY));
+        keepAlive();
+        assertThat(routeOfCall()).isSameAs(old);
+
+        follow(B, 1, A);
+        checkCertificate(false);
+
+        assertThat(routeOfCall()).isNotSameAs(old);
+    }
+
+    @Test
+    void certificateThatIsReplacedDuringAProbeGetsItsOwnConnection() {
+        Route old = routeOfCall();
+        follow(B, 1, A);
+        router.certificateChecked(true);
+
+        checkCertificate(true);
+        checkCertificate(false);
+
+        assertThat(probed).hasSize(2).endsWith(routeOfCall());
+        assertThat(closed).containsExactly(old, probed.get(0));
     }
 
     @ParameterizedTest
@@ -333,6 +422,19 @@ final class RouterTest {
         assertThat(leader.address()).isEqualTo(B);
         router.heard(leader);
         router.sessionAccepted(leader, B, 1);
+    }
+
+    private void checkCertificate(boolean replaced) {
+        router.certificateChecked(replaced);
+        deliverAnswers();
+    }
+
+    private Route routeOfCall() {
+        return router.nodes().route(router.nodes().home());
+    }
+
+    private Route routeOfLock() {
+        return router.nodes().route(router.nodes().leaderOrHome());
     }
 
     private void keepAlive() {

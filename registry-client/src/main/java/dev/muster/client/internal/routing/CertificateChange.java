@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.routing;
+
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * Replaces the connections that began with an earlier certificate of the client. Each stays in use until a probe on its
+ * successor has worked, because a node may not trust the new certificate yet. A failed probe says nothing about the node.
+ */
+final class CertificateChange {
+    private final Nodes nodes;
+    private final Actions actions;
+    /** The routes of the running probes. */
+    private final Set<Route> successors = new HashSet<>();
+
+    CertificateChange(Nodes nodes, Actions actions) {
+        this.nodes = nodes;
+        this.actions = actions;
+    }
+
+    /** Marks all routes as outdated. That includes the spare ones, which may become current. */
+    void begin() {
+        nodes.currentRoutes().forEach(route -> route.hasOldCertificate = true);
+        nodes.spareRoutes.forEach(route -> route.hasOldCertificate = true);
+    }
+
+    /** Probes a successor for each outdated route that has none. */
+    void probeSuccessors(Runnable afterProbe) {
+        for (Route old : nodes.currentRoutes()) {
+            if (old.hasOldCertificate
+                    && successors.stream().noneMatch(route -> route.address().equals(old.address()))) {
+                Route successor = nodes.spareRoute(old.address());
+                successors.add(successor);
+                actions.probe(successor, report -> {
+                    successors.remove(successor);
+                    if (report.serves() && nodes.isCurrent(old)) {
+                        nodes.makeCurrent(successor);
+                    }
+                    afterProbe.run();
+                });
+            }
+        }
+    }
+
+    boolean uses(Route route) {
+        return successors.contains(route);
+    }
+}
