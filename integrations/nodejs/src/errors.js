@@ -16,12 +16,14 @@ export class MusterError extends Error {
 /** An attempt has failed, and another one may succeed. `uncertain` is whether it may have been executed. */
 export class Retry extends Error {
   /** @param {string} message */
-  constructor(message, { uncertain = false, after = 0, nodeFull = false } = {}) {
+  constructor(message, { uncertain = false, after = 0, nodeFull = false, tlsRefused = false } = {}) {
     super(message);
     this.uncertain = uncertain;
     this.after = after;
     /** Whether the pause `after` applies only to this node, which has no memory. */
     this.nodeFull = nodeFull;
+    /** Whether a new TLS connection was refused. Open ones have an earlier certificate, and may still work. */
+    this.tlsRefused = tlsRefused;
   }
 }
 

@@ -65,10 +65,13 @@ export class Node {
     const request = (this.#tls ? https : http).request(this.url, options);
     let connected = false;
     let expired = false;
+    // With TLS 1.3, a client learns of a refused certificate only in place of its first response.
+    let mayBeRefused = false;
     request.once('socket', (socket) => {
       if (!ref) socket.unref(); // The agent undoes that when it reuses the socket.
       if (socket.connecting) socket.once(this.#tls ? 'secureConnect' : 'connect', () => (connected = true));
       else connected = true;
+      if (socket.connecting && this.#tls) socket.once('connect', () => (mayBeRefused = true));
       if (socket.connecting) for (const step of STEPS) socket.on(step, () => watchdog.progress());
     });
     const abort = () => request.destroy();
@@ -85,7 +88,10 @@ export class Node {
       signal?.removeEventListener('abort', abort);
     };
     /** @param {unknown} error */
-    const failure = (error) => new Retry(expired ? 'timed out' : describe(error, this), { uncertain: connected });
+    const failure = (error) => {
+      const tlsRefused = mayBeRefused && !expired;
+      return new Retry(expired ? 'timed out' : describe(error, this), { uncertain: connected, tlsRefused });
+    };
 
     /** @param {http.IncomingMessage} response */
     async function* read(response) {
@@ -108,6 +114,7 @@ export class Node {
         reject(failure(error));
       });
       request.once('response', (response) => {
+        mayBeRefused = false;
         resolve({ status: response.statusCode, retryAfter: response.headers['retry-after'], chunks: read(response) });
       });
       request.end(body);

@@ -204,7 +204,8 @@ export class Transport {
     this.logger.debug(this.lastFailure);
     if (retry.nodeFull) node.failedAt = now(); // The connections stay, because a full node admits no new ones.
     if (retry.after) return new MusterError('LIMIT', this.lastFailure);
-    node.fail();
+    if (retry.tlsRefused) node.failedAt = now();
+    else node.fail();
     return new MusterError('UNAVAILABLE', `no node serves; the last one was ${this.lastFailure}`);
   }
 

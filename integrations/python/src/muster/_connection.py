@@ -13,6 +13,7 @@ class Connection(HTTPConnection):
     def __init__(self, host: str, port: int, sock: socket.socket) -> None:
         super().__init__(host, port)
         self.sock = self._socket = sock  # HTTPConnection may hand `sock` over to a response.
+        self.has_answered = False
         self._identity = _identity(sock)
 
     def owns_descriptor(self) -> bool:

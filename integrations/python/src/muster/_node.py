@@ -67,6 +67,11 @@ class Node:
         else:
             connection.close()
 
+    def is_tls_refusal(self, connection: Connection | None, error: Exception) -> bool:
+        """Return whether a new TLS connection was refused. With TLS 1.3, that can show only at its first request."""
+        is_new = connection is None or not connection.has_answered
+        return bool(self._tls) and is_new and isinstance(error, (ssl.SSLError, ConnectionResetError, BrokenPipeError))
+
     def served(self) -> None:
         self.extra_time /= 2
 

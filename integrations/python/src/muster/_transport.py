@@ -9,12 +9,13 @@ import re
 import sys
 from collections.abc import Generator, Sequence
 from contextlib import ExitStack, closing, suppress
-from http.client import HTTPConnection, HTTPException, HTTPResponse
+from http.client import HTTPException, HTTPResponse
 from time import monotonic
 from typing import Any, Callable, NamedTuple
 from urllib.parse import quote, urlencode
 from uuid import uuid4
 
+from ._connection import Connection
 from ._errors import MusterError, UnavailableError, UnknownOutcomeError
 from ._flag import Flag
 from ._lane import Lane
@@ -39,13 +40,23 @@ class Retry(Exception):
     """An attempt has failed, and another one may succeed. `uncertain` is whether it may have been executed.
 
     `node_full` is whether the pause `after` applies only to this node, which has no memory.
+    `tls_refused` is whether a new TLS connection was refused. Open ones have an earlier certificate, and may work.
     """
 
-    def __init__(self, message: str, *, uncertain: bool = False, after: float = 0, node_full: bool = False) -> None:
+    def __init__(
+        self,
+        message: str,
+        *,
+        uncertain: bool = False,
+        after: float = 0,
+        node_full: bool = False,
+        tls_refused: bool = False,
+    ) -> None:
         super().__init__(message)
         self.uncertain = uncertain
         self.after = after
         self.node_full = node_full
+        self.tls_refused = tls_refused
 
 
 def path(*names: str, **query: str) -> str:
@@ -157,6 +168,7 @@ class Transport:
     ) -> Generator[dict[str, str], None, None]:
         """Yield the fields of each server-sent event. A comment is the field with the empty name."""
         headers = {"Accept": "text/event-stream", "Last-Event-ID": last_id}
+        connection = None
         try:
             with same_process(), closing(node.connect(patience + node.extra_time)) as connection:
                 sock = connection.sock
@@ -176,7 +188,7 @@ class Transport:
                             yield event
                             event = {}
         except (OSError, HTTPException) as error:
-            raise Retry(_describe(error, node)) from error
+            raise Retry(_describe(error, node), tls_refused=node.is_tls_refusal(connection, error)) from error
 
     def failed(self, node: Node, retry: Retry) -> MusterError:
         """Take note of a failed attempt. Return the error for a caller that gives up."""
@@ -188,7 +200,10 @@ class Transport:
             node.failed_at = monotonic()  # The connections stay, because a full node admits no new ones.
         if retry.after:
             return MusterError(failure, "LIMIT")
-        node.fail()
+        if retry.tls_refused:
+            node.failed_at = monotonic()
+        else:
+            node.fail()
         return UnavailableError(f"no node serves; the last one was {failure}")
 
     def pause_after(self, retry: Retry) -> float:
@@ -217,7 +232,8 @@ class Transport:
                 with self._send(connection, method, node.prefix + target, body, headers, timeout) as response:
                     answer = _read_json(response)
             except (OSError, HTTPException) as error:
-                raise Retry(_describe(error, node), uncertain=connection is not None) from error
+                refused = node.is_tls_refusal(connection, error)
+                raise Retry(_describe(error, node), uncertain=connection is not None, tls_refused=refused) from error
             if response.status != 401:  # A new connection may have a renewed certificate.
                 on_failure.pop_all()
                 node.keep(connection)
@@ -228,14 +244,16 @@ class Transport:
         return answer
 
     def _send(
-        self, to: HTTPConnection, method: str, target: str, body: Json | None, headers: dict[str, str], timeout: float
+        self, to: Connection, method: str, target: str, body: Json | None, headers: dict[str, str], timeout: float
     ) -> HTTPResponse:
         headers = {"Content-Type": "application/json", **headers}
         if token := self._token():
             headers["Authorization"] = f"Bearer {token}"
         to.sock.settimeout(timeout)
         to.request(method, target, None if body is None else json.dumps(body).encode(), headers)
-        return to.getresponse()
+        response = to.getresponse()
+        to.has_answered = True
+        return response
 
 
 def _read_json(response: HTTPResponse) -> Json:

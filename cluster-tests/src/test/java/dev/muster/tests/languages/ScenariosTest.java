@@ -21,6 +21,8 @@ import dev.muster.testing.TcpProxy;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import dev.muster.tls.TlsFiles;
+import dev.muster.tls.authority.Subject;
+import dev.muster.tls.authority.TlsFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,6 +43,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Drives the clients for Java, Python and Node.js side by side through each fault. One of their endpoints is always dead. */
 @ClusterTest(embedded = true, nodes = 1)
@@ -291,6 +294,25 @@ final class ScenariosTest {
         clients.eventually("number " + name, "\\d+");
     }
 
+    /** The Java client checks its files once a minute. The others need a new connection when a lookup meets a renewal. */
+    @Test
+    @ClusterTest(embedded = true, nodes = 1, tls = ClusterTest.Tls.REQUIRED)
+    void certificateThatTheNodeRefusesCostsNoCallAndNoLock(@TempDir Path folder) throws IOException {
+        TlsFolder unknown = new TlsFolder(folder.resolve("unknown"));
+        unknown.create(List.of(Subject.client("operator")), Instant.now(), Duration.ofDays(1));
+        TlsFiles trusted = cluster.tls().orElseThrow();
+        Path own = writeIdentity(folder.resolve("own.pem"), trusted);
+        Map<String, String> variables = tlsVariables(trusted.authorities());
+        variables.putAll(Map.of("MUSTER_CERT", own.toString(), "MUSTER_KEY", own.toString()));
+        Drivers clients = Drivers.start(cluster, LANGUAGES, variables);
+        lock(clients, 5);
+
+        writeIdentity(own, unknown.filesOf("operator"));
+
+        during(Duration.ofSeconds(70), Duration.ofMillis(10), () -> clients.expect("lookup " + name, ""));
+        clients.expect("held", "true");
+    }
+
     @Test
     @ClusterTest(embedded = true, nodes = 1, settings = "limit.requests=10")
     @Tag("nightly")
@@ -380,6 +402,14 @@ final class ScenariosTest {
                 "MUSTER_KEY", own.key().orElseThrow().toString()));
     }
 
+    /** Writes the certificate and its key to one file. */
+    private static Path writeIdentity(Path file, TlsFiles from) throws IOException {
+        return Files.writeString(
+                file,
+                Files.readString(from.certificate().orElseThrow())
+                        + Files.readString(from.key().orElseThrow()));
+    }
+
     private String token(String id, Duration validity) {
         return operator.access()
                         .createToken("orders", id, Optional.of(Instant.now().plus(validity))) + "\n";
@@ -403,8 +433,12 @@ final class ScenariosTest {
 
     /** Repeats a check, which has to pass each time. */
     private static void during(Duration time, Runnable check) {
+        during(time, Duration.ofMillis(100), check);
+    }
+
+    private static void during(Duration time, Duration pause, Runnable check) {
         long start = System.nanoTime();
-        await().pollInterval(Duration.ofMillis(100)).until(() -> {
+        await().atMost(time.plusMinutes(1)).pollInterval(pause).until(() -> {
             check.run();
             return System.nanoTime() - start >= time.toNanos();
         });
