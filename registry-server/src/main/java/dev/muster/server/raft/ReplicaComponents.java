@@ -36,6 +36,7 @@ import dev.muster.server.raft.rpc.LogDivergence;
 import dev.muster.server.raft.rpc.PeerRpc;
 import dev.muster.server.raft.rpc.PeerRpcType;
 import dev.muster.server.raft.rpc.RatisProperties;
+import dev.muster.server.raft.snapshot.SnapshotPace;
 import dev.muster.server.raft.snapshot.SnapshotReceiver;
 import dev.muster.server.raft.snapshot.SnapshotTrigger;
 import dev.muster.server.raft.state.RegistryStateMachine;
@@ -177,7 +178,14 @@ final class ReplicaComponents {
                 System::currentTimeMillis,
                 leadership.notLeaderError());
         this.snapshotScheduler = new SnapshotScheduler(
-                options, this::snapshotTurn, stateMachine, files.snapshots(), files.groupFolder(), this::log, metrics);
+                options,
+                this::snapshotTurn,
+                stateMachine,
+                files.snapshots(),
+                files.groupFolder(),
+                this::log,
+                SnapshotPace.BYTES_PER_SECOND,
+                metrics);
         this.followerReadiness = new FollowerReadiness(
                 () -> timeouts.max().multipliedBy(READINESS_TIMEOUTS), stateMachine::position, System::nanoTime);
         this.commits = new CommitProgress(node, timeouts, System::nanoTime);

@@ -16,26 +16,28 @@ import java.util.function.LongSupplier;
  * Limits how fast one snapshot is written and read back, so that it leaves CPU and disk to the callers. The limit applies until {@link
  * #hurry} is called. Only that method is thread-safe.
  */
-final class SnapshotPace {
+public final class SnapshotPace {
     /** At this rate a snapshot needs about a tenth of a CPU. */
-    static final long BYTES_PER_SECOND = 4 << 20;
+    public static final long BYTES_PER_SECOND = 4 << 20;
 
     private final CountDownLatch urgent = new CountDownLatch(1);
     private final LongSupplier nanoClock;
+    private final long bytesPerSecond;
     private long stepStartNanos;
 
-    SnapshotPace(LongSupplier nanoClock) {
+    SnapshotPace(LongSupplier nanoClock, long bytesPerSecond) {
         this.nanoClock = nanoClock;
+        this.bytesPerSecond = bytesPerSecond;
         this.stepStartNanos = nanoClock.getAsLong();
     }
 
-    /** The time to write a snapshot of this size and to read it back. */
+    /** The time to write a snapshot of this size and to read it back, at {@link #BYTES_PER_SECOND}. */
     static Duration duration(long bytes) {
-        return timeFor(bytes).multipliedBy(2);
+        return timeFor(bytes, BYTES_PER_SECOND).multipliedBy(2);
     }
 
-    private static Duration timeFor(long bytes) {
-        return Duration.ofSeconds(bytes).dividedBy(BYTES_PER_SECOND);
+    private static Duration timeFor(long bytes, long bytesPerSecond) {
+        return Duration.ofSeconds(bytes).dividedBy(bytesPerSecond);
     }
 
     /** Removes the limit, and ends the current pause. */
@@ -67,7 +69,7 @@ final class SnapshotPace {
     /** Returns the pause after a step of so many bytes. A slow step earns no credit, because making up for it would be a burst. */
     long pauseNanos(int bytes) {
         long now = nanoClock.getAsLong();
-        long pause = Math.max(0, stepStartNanos + timeFor(bytes).toNanos() - now);
+        long pause = Math.max(0, stepStartNanos + timeFor(bytes, bytesPerSecond).toNanos() - now);
         stepStartNanos = now + pause;
         return pause;
     }

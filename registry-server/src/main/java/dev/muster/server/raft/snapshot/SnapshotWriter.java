@@ -37,6 +37,7 @@ public final class SnapshotWriter implements AutoCloseable {
     private final Supplier<LocatedState> located;
     private final SnapshotStore store;
     private final Purge purge;
+    private final long bytesPerSecond;
     private final RaftMetrics metrics;
     private final ExecutorService executor =
             Executors.newSingleThreadExecutor(BackgroundTasks.daemonThreads("muster-snapshot-writer"));
@@ -45,7 +46,7 @@ public final class SnapshotWriter implements AutoCloseable {
     private @Nullable CompletableFuture<SnapshotTaken> running;
 
     @GuardedBy("this")
-    private SnapshotPace pace = new SnapshotPace(System::nanoTime);
+    private SnapshotPace pace;
 
     /** Purges the part of the log that is not needed with the older snapshot. */
     public interface Purge {
@@ -53,19 +54,26 @@ public final class SnapshotWriter implements AutoCloseable {
     }
 
     public SnapshotWriter(
-            String groupId, Supplier<LocatedState> located, SnapshotStore store, Purge purge, RaftMetrics metrics) {
+            String groupId,
+            Supplier<LocatedState> located,
+            SnapshotStore store,
+            Purge purge,
+            long bytesPerSecond,
+            RaftMetrics metrics) {
         this.groupId = groupId;
         this.located = located;
         this.store = store;
         this.purge = purge;
+        this.bytesPerSecond = bytesPerSecond;
         this.metrics = metrics;
+        this.pace = new SnapshotPace(System::nanoTime, bytesPerSecond);
     }
 
     /** Writes a snapshot, or joins the one that is being written. It is {@linkplain SnapshotPace paced} until {@link #hurry} is called. */
     public synchronized CompletableFuture<SnapshotTaken> write() {
         CompletableFuture<SnapshotTaken> current = running;
         if (current == null || current.isDone()) {
-            SnapshotPace next = new SnapshotPace(System::nanoTime);
+            SnapshotPace next = new SnapshotPace(System::nanoTime, bytesPerSecond);
             current = CompletableFuture.supplyAsync(() -> writeNow(next), executor);
             running = current;
             pace = next;

@@ -45,6 +45,7 @@ public final class SnapshotScheduler implements AutoCloseable {
      * Creates a scheduler; {@link #takeIfDue} has to be called regularly.
      *
      * @param logFolder the folder with the segments of the log
+     * @param bytesPerSecond the rate of a paced snapshot
      */
     public SnapshotScheduler(
             RaftOptions options,
@@ -53,6 +54,7 @@ public final class SnapshotScheduler implements AutoCloseable {
             SnapshotStore snapshots,
             Path logFolder,
             Supplier<RaftLog> log,
+            long bytesPerSecond,
             RaftMetrics metrics) {
         this.options = options;
         this.stateMachine = stateMachine;
@@ -61,7 +63,8 @@ public final class SnapshotScheduler implements AutoCloseable {
         this.log = log;
         this.trigger =
                 new SnapshotTrigger(options, turn, System::nanoTime, snapshots::latestIndex, snapshots::latestBytes);
-        this.writer = new SnapshotWriter(RaftGroupConfig.GROUP, stateMachine::located, snapshots, this::purge, metrics);
+        this.writer = new SnapshotWriter(
+                RaftGroupConfig.GROUP, stateMachine::located, snapshots, this::purge, bytesPerSecond, metrics);
     }
 
     /** Writes a snapshot of the current state at full speed. One that is being written is finished first, and may be older. */

@@ -16,7 +16,7 @@ final class SnapshotPaceTest {
     private static final int MIB = 1 << 20;
 
     private long now;
-    private final SnapshotPace pace = new SnapshotPace(() -> now);
+    private final SnapshotPace pace = new SnapshotPace(() -> now, SnapshotPace.BYTES_PER_SECOND);
 
     @Test
     void pauseIsWhatRemainsOfTheTimeForTheStep() {
