@@ -3,16 +3,21 @@ package dev.muster.server.leadership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.server.leadership.ModelCluster.Attempt;
 import dev.muster.server.leadership.ModelCluster.Change;
+import dev.muster.server.leadership.ModelCluster.Conditions;
 import dev.muster.server.leadership.ModelCluster.Fault;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -82,6 +87,93 @@ final class FaultPairsTest {
                         .hasSizeLessThanOrEqualTo(isPlain ? 0 : STEP_DOWNS_PER_HOUR);
             }
         });
+    }
+
+    /** A stale fitness lacks the fault that has ended the last term, so each faulty node can win one further election. */
+    @ParameterizedTest
+    @CsvSource({"3, 4, 0, 0", "3, 0, 6, 0", "3, 0, 0, 3", "3, 4, 6, 3", "5, 4, 6, 3"})
+    void healthyNodeLeadsDespiteStaleFitnessAndSlowOrFailingTransfers(
+            int size, int fitnessAge, int transferSeconds, int failingTransfers) {
+        Conditions conditions = new Conditions(fitnessAge, Set.of(), transferSeconds, failingTransfers);
+        forEachPair(0, 0, (first, second) -> {
+            for (int node : new int[] {1, 2, size}) {
+                List<Fault> faults = pair(first, at(node, second));
+                ModelCluster cluster = new ModelCluster(size, faults, conditions);
+                cluster.runFor(Duration.ofMinutes(30));
+
+                Supplier<String> story = story(faults, cluster);
+                assertThat(voluntary(cluster)).as(story).hasSizeLessThanOrEqualTo(fitnessAge == 0 ? 2 : 4);
+                assertThat(cluster.hasHealthyLeader() || !cluster.canElectAHealthyNode())
+                        .as(story)
+                        .isTrue();
+            }
+        });
+    }
+
+    /** Omits two faulty nodes if an election or a detector chooses between them: without a fitness, nothing can steer that choice. */
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5})
+    void outageEndsSoonAlthoughNoMemberTellsItsFitness(int size) {
+        Conditions conditions = new Conditions(0, allOf(size), 2, 0);
+        forEachPair(0, 0, (first, second) -> {
+            boolean policyChooses = Stream.of(first.reason(), second.reason())
+                    .noneMatch(Set.of(StepDownReason.STALLED_COMMITS, StepDownReason.UNREACHABLE_PORT)::contains);
+            for (int node : policyChooses ? new int[] {1, 2, size} : new int[] {1}) {
+                List<Fault> faults = pair(first, at(node, second));
+                ModelCluster cluster = new ModelCluster(size, faults, conditions);
+                cluster.runFor(Duration.ofMinutes(1));
+
+                assertThat(cluster.harm().compareTo(Harm.SLOWS) <= 0 || !cluster.canElectAHealthyNode())
+                        .as(story(faults, cluster))
+                        .isTrue();
+            }
+        });
+    }
+
+    @Test
+    void memberThatHasToldThatItIsFitComesBeforeOneThatHasToldNothing() {
+        List<Fault> faults = List.of(
+                new Fault(StepDownReason.LOW_DISK_SPACE, 1, false, 0),
+                new Fault(StepDownReason.LOW_DISK_SPACE, 2, false, 0));
+        ModelCluster cluster = new ModelCluster(3, faults, new Conditions(4, Set.of(2), 0, 0));
+
+        cluster.runFor(Duration.ofMinutes(1));
+
+        assertThat(cluster.changes).as(story(faults, cluster)).hasSize(1);
+        assertThat(cluster.hasHealthyLeader()).isTrue();
+    }
+
+    /** No node is healthy. Either each member seems fit, or all transfers fail. Each attempt pauses the writes. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, Integer.MAX_VALUE})
+    @Tag("integration")
+    void transfersThatCannotHelpDieDown(int failingTransfers) {
+        Conditions conditions = new Conditions(0, allOf(3), 6, failingTransfers);
+        forEachPair(0, 0, (first, second) -> {
+            List<Fault> faults = List.of(first, at(2, second), at(3, first));
+            ModelCluster cluster = new ModelCluster(3, faults, conditions);
+            cluster.runFor(HOUR.multipliedBy(2));
+
+            for (Fault fault : faults) {
+                List<Long> starts = cluster.attempts.stream()
+                        .filter(attempt -> attempt.node() == fault.node() && !attempt.isForced())
+                        .map(Attempt::second)
+                        .toList();
+                Supplier<String> story = story(faults, cluster);
+                assertThat(starts.stream().filter(start -> start > HOUR.toSeconds()))
+                        .as(story)
+                        .hasSizeLessThanOrEqualTo(STEP_DOWNS_PER_HOUR);
+                for (int i = 1; i < starts.size(); i++) {
+                    assertThat(starts.get(i) - starts.get(i - 1))
+                            .as(story)
+                            .isGreaterThanOrEqualTo(conditions.transferSeconds());
+                }
+            }
+        });
+    }
+
+    private static Set<Integer> allOf(int size) {
+        return IntStream.rangeClosed(1, size).boxed().collect(Collectors.toSet());
     }
 
     /** The first fault is at the first leader. */

@@ -3,11 +3,17 @@ package dev.muster.server.leadership;
 
 import dev.muster.server.leadership.Member.Contact;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -32,14 +38,34 @@ final class ModelCluster {
      */
     record Fault(StepDownReason reason, int node, boolean isHidden, int period) {}
 
+    /**
+     * How the pings and the transfers work.
+     *
+     * @param fitnessAge the age in seconds of the fitness that a leader knows
+     * @param mute the nodes that replicate, but whose fitness no leader learns
+     * @param transferSeconds the time until a transfer succeeds or fails
+     * @param failingTransfers how many of the first transfers fail
+     */
+    record Conditions(int fitnessAge, Set<Integer> mute, int transferSeconds, int failingTransfers) {
+        static final Conditions IDEAL = new Conditions(0, Set.of(), 0, 0);
+    }
+
+    /** A transfer that has begun. Writes pause until its end. */
+    record Attempt(long second, int node, boolean isForced) {}
+
+    private record Transfer(long end, Runnable finish) {}
+
     /** The end of a term. */
     record Change(long second, int node, boolean isForced) {}
 
     final List<Change> changes = new ArrayList<>();
+    final List<Attempt> attempts = new ArrayList<>();
     final List<String> reports = new ArrayList<>();
 
     private final List<Fault> faults;
+    private final Conditions conditions;
     private final List<Node> nodes;
+    private final Queue<Transfer> transfers = new ArrayDeque<>();
     private final List<Fault> obeyed = new ArrayList<>();
     private @Nullable Node leader;
     private long term = 1;
@@ -49,7 +75,12 @@ final class ModelCluster {
     private boolean isForced;
 
     ModelCluster(int size, List<Fault> faults) {
+        this(size, faults, Conditions.IDEAL);
+    }
+
+    ModelCluster(int size, List<Fault> faults, Conditions conditions) {
         this.faults = faults;
+        this.conditions = conditions;
         this.nodes = IntStream.rangeClosed(1, size).mapToObj(Node::new).toList();
         this.leader = nodes.get(0);
     }
@@ -57,12 +88,34 @@ final class ModelCluster {
     void runFor(Duration time) {
         long end = second + time.toSeconds();
         while (second < end) {
-            second += second - lastChange < 10 ? 1 : 5;
+            second += second - lastChange < 10 || !transfers.isEmpty() ? 1 : 5;
+            finishDueTransfers();
             if (leader == null) {
                 elect();
             }
             faults.forEach(fault -> nodes.get(fault.node - 1).detect(fault));
+            if (conditions.fitnessAge > 0) {
+                nodes.forEach(Node::recordFitness);
+            }
         }
+    }
+
+    private void finishDueTransfers() {
+        while (!transfers.isEmpty() && transfers.element().end <= second) {
+            transfers.remove().finish.run();
+        }
+    }
+
+    /** The worst harm of the faults of the leader. Without a leader, nothing is served. */
+    Harm harm() {
+        Node present = leader;
+        return present == null
+                ? Harm.STOPS_SERVICE
+                : faults.stream()
+                        .filter(fault -> fault.node == present.number && isPresent(fault))
+                        .map(fault -> fault.reason.harm())
+                        .max(Comparator.naturalOrder())
+                        .orElse(Harm.NONE);
     }
 
     boolean hasHealthyLeader() {
@@ -107,6 +160,7 @@ final class ModelCluster {
         private final int number;
         private final String name;
         private final LeadershipController controller;
+        private final NavigableMap<Long, Fitness> fitnessBySecond = new TreeMap<>();
 
         Node(int number) {
             this.number = number;
@@ -205,13 +259,30 @@ final class ModelCluster {
 
         @Override
         public List<Member> others() {
-            Contact heard = second - lastChange > GOSSIP_SECONDS ? Contact.READY : Contact.ANSWERS;
             return nodes.stream()
                     .filter(node -> node != this)
                     .map(node -> isConnected() && node.isConnected()
-                            ? new Member(node.name, heard, node.controller.fitness(), 0)
+                            ? node.asFollower()
                             : new Member(node.name, Contact.SILENT, Fitness.FIT, 0))
                     .toList();
+        }
+
+        /** As in {@code RatisLeader}, an unknown fitness counts as fit, and one of an earlier term shows no readiness. */
+        private Member asFollower() {
+            if (conditions.mute.contains(number)) {
+                return new Member(name, Contact.ANSWERS, Fitness.FIT, 0);
+            }
+            long told = second - conditions.fitnessAge;
+            Fitness fitness = conditions.fitnessAge == 0
+                    ? controller.fitness()
+                    : Optional.ofNullable(fitnessBySecond.floorEntry(told))
+                            .map(Map.Entry::getValue)
+                            .orElse(Fitness.FIT);
+            return new Member(name, told - lastChange > GOSSIP_SECONDS ? Contact.READY : Contact.ANSWERS, fitness, 0);
+        }
+
+        void recordFitness() {
+            fitnessBySecond.put(second, controller.fitness());
         }
 
         @Override
@@ -221,16 +292,34 @@ final class ModelCluster {
 
         @Override
         public CompletableFuture<Void> transferTo(List<String> successors) {
+            Attempt attempt = new Attempt(second, number, isForced);
+            attempts.add(attempt);
+            boolean fails = attempts.size() <= conditions.failingTransfers;
+            OptionalLong begunIn = leadingTerm();
+            CompletableFuture<Void> result = new CompletableFuture<>();
+            transfers.add(new Transfer(second + conditions.transferSeconds, () -> {
+                if (!fails && leadingTerm().equals(begunIn) && handOver(successors, attempt)) {
+                    result.complete(null);
+                } else {
+                    result.completeExceptionally(new IllegalStateException("no other node could take over"));
+                }
+            }));
+            finishDueTransfers();
+            return result;
+        }
+
+        /** Returns whether a successor leads. */
+        private boolean handOver(List<String> successors, Attempt attempt) {
             Optional<Node> successor = successors.stream()
                     .flatMap(wanted -> nodes.stream().filter(node -> node.name.equals(wanted)))
                     .filter(node -> isConnected() && node.isConnected() && !node.controller.abstains())
                     .findFirst();
             if (successor.isEmpty() || has(StepDownReason.STALLED_COMMITS)) {
-                return CompletableFuture.failedFuture(new IllegalStateException("no other node could take over"));
+                return false;
             }
-            end();
+            end(attempt.isForced);
             lead(successor.get());
-            return CompletableFuture.completedFuture(null);
+            return true;
         }
 
         @Override
@@ -238,11 +327,11 @@ final class ModelCluster {
             nodes.stream()
                     .filter(node -> abstainers.contains(node.name))
                     .forEach(node -> node.controller.onAskedToAbstain());
-            end();
+            end(isForced);
         }
 
-        private void end() {
-            changes.add(new Change(second, number, isForced));
+        private void end(boolean forced) {
+            changes.add(new Change(second, number, forced));
             wasCongestedAtElection = has(StepDownReason.CONGESTION);
             leader = null;
             lastChange = second;
