@@ -91,6 +91,7 @@ final class RatisLeaderTest {
     void answerFromAnEarlierTermShowsNoReadiness() throws Exception {
         start(NO_TIMEOUTS);
         last.answerPingsWith(() -> WAS_SLOW);
+        awaitView(leader, next, Contact.READY, Fitness.FIT);
         await().until(() -> view(next, last).fitness().recentFaults().contains(SLOW));
         last.answerPingsWith(lateHealth::join);
 
