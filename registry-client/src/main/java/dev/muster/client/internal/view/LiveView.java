@@ -63,6 +63,7 @@ public final class LiveView implements ServiceView {
 
     private boolean diskRead;
     private boolean diskAnswered;
+    private long diskAnswerNanos;
     /** The header of the last frame, while the copy waits for the comparison with the stored list. */
     private @Nullable Header uncompared;
 
@@ -187,12 +188,19 @@ public final class LiveView implements ServiceView {
         }
     }
 
-    /** A node that a majority has confirmed belongs to the present cluster, whatever the history of the stored list was. */
+    /**
+     * Returns whether the stored list has to stay. A node that a majority has confirmed belongs to the present cluster, whatever the history
+     * of the stored list was. In the same epoch it may still lag, unless that confirmation is later than the read of the stored list. A
+     * lower revision then means that all nodes were reset to an earlier copy of their data.
+     */
     private boolean isCopyOlderThan(ServiceSnapshot stored, Header header) {
         Position position = stored.position();
-        return position.epochId() == copy.epochId()
-                ? copy.revision() < position.revision()
-                : !Probes.isCurrent(header) && Long.compareUnsigned(copy.epochOrdinal(), position.epochOrdinal()) <= 0;
+        if (position.epochId() != copy.epochId()) {
+            return !Probes.isCurrent(header) && Long.compareUnsigned(copy.epochOrdinal(), position.epochOrdinal()) <= 0;
+        }
+        boolean isConfirmedSinceRead = header.getAgeMillis() >= 0
+                && TimeUnit.MILLISECONDS.toNanos(header.getAgeMillis()) < loop.nanoTime() - diskAnswerNanos;
+        return copy.revision() < position.revision() && !isConfirmedSinceRead;
     }
 
     /** Sets the reason why no frames arrive; null if there is none. */
@@ -213,6 +221,7 @@ public final class LiveView implements ServiceView {
 
     private void diskAnswered(Optional<DiskCache.CachedList> cached) {
         diskAnswered = true;
+        diskAnswerNanos = loop.nanoTime();
         Header header = uncompared;
         if (current != null) {
             return;

@@ -119,6 +119,29 @@ class DiskCacheTest {
     }
 
     @Test
+    void lowerRevisionReplacesTheStoredListOnceItIsConfirmedAfterTheRead() {
+        storeList("a");
+        try (TestClient next = client()) {
+            ServiceView view = next.client.view("payments");
+            FakeWatch stream = node.nextWatch();
+            next.loop.run(((LiveView) view)::loadFromDisk);
+            done(view.ready());
+            next.loop.advance(Duration.ofMillis(100));
+            stream.answerHello();
+
+            stream.age(200).snapshot(stream.subscription().getWatch(), 3, "b");
+            await().until(() -> CompletableFuture.supplyAsync(((LiveView) view).copy()::revision, next.loop::execute)
+                            .join()
+                    == 3);
+            assertThat(ids(view)).as("the list beside a follower that may lag").containsExactly("a");
+
+            stream.age(50).progress(4);
+            await().until(() -> ids(view).equals(List.of("b")));
+            assertThat(view.isFromDisk()).isFalse();
+        }
+    }
+
+    @Test
     void listOfANodeWithoutAMajorityIsUsedIfNoneIsStored() {
         try (TestClient next = client()) {
             ServiceView view = next.client.view("payments");
