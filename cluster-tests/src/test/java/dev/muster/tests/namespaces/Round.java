@@ -120,7 +120,10 @@ final class Round {
                 CompletableFuture.delayedExecutor(statusDelay(), TimeUnit.MILLISECONDS));
         scenario.fault().accept(faults);
         Faults.holdUntil(faults.start() + HOLD_MILLIS);
-        holdWhileWritesFail(faults);
+        // The claims about overload are those of a burst. If it lasts, the leader loses its quorum again and again.
+        if (!scenario.claims().contains(Case.Claim.OVERLOAD)) {
+            holdWhileWritesFail(faults);
+        }
         // A new leader gives each lease its whole ttl again.
         long serving = scenario.claims().contains(Case.Claim.NO_ELECTION)
                 ? faults.start()

@@ -51,7 +51,8 @@
  * </ul>
  *
  * <p>A fault lasts 10.5 s beyond the first write that succeeds in it. By then, a lease or lock with the default ttl and
- * without renewals is lost. If no write succeeds, the fault lasts 45 s, and {@code muster status} runs every 3 s.
+ * without renewals is lost. If no write succeeds, the fault lasts 45 s, and {@code muster status} runs every 3 s. That
+ * does not apply to {@code mtu-all} and {@code thin-all}.
  *
  * <h2>Cases</h2>
  *
