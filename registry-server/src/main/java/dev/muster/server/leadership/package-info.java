@@ -67,8 +67,9 @@
  * </ol>
  *
  * <p>{@code FaultPairsTest} runs the real controllers against all pairs of reasons in virtual time. Under two lasting
- * faults, a healthy node leads after at most two changes. If each node has a fault that shows only while it leads, the
- * changes go on at the longest backoff: only leading shows that such a fault is over.
+ * faults, a healthy node leads after at most two changes, or four if the fitness of the members is some seconds old. If
+ * no member tells its fitness, nothing steers an election, and two faulty nodes can take turns. If each node has a fault
+ * that shows only while it leads, the changes go on at the longest backoff: only leading shows that such a fault is over.
  *
  * <p>The former leader reports the reason as an event, in the fixed form of {@code StepDownReport}. A leader that shuts
  * down waits up to 1 s for that.
