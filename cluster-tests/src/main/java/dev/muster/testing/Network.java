@@ -73,6 +73,12 @@ public final class Network implements AutoCloseable {
         clientPort(node).silence();
     }
 
+    /** Makes both ports of a node refuse new connections, as they do without a proxy when its process has exited. */
+    public void refuse(TestNode node) {
+        raftPort(node).refuse();
+        clientPort(node).refuse();
+    }
+
     /** Blocks the client port of a node for everybody but the node itself, as a firewall does. */
     public void blockClientPort(TestNode node) {
         cutClients(node);

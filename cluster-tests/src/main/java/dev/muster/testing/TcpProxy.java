@@ -42,7 +42,7 @@ public final class TcpProxy implements AutoCloseable {
         REPLIES
     }
 
-    private final ServerSocket listener;
+    private final InetSocketAddress address;
     private final InetAddress source;
     private final InetSocketAddress target;
     private final Map<Direction, Rules> rules = new EnumMap<>(Direction.class);
@@ -57,12 +57,16 @@ public final class TcpProxy implements AutoCloseable {
     private final AtomicInteger killed = new AtomicInteger();
     private final AtomicInteger heals = new AtomicInteger();
     private volatile CompletableFuture<Void> accepting = CompletableFuture.completedFuture(null);
+    /** Closed while the proxy refuses connections. */
+    private volatile ServerSocket listener;
+
     private volatile boolean open = true;
     private volatile int chunkBytes = CHUNK;
 
     private TcpProxy(
             ServerSocket listener, InetAddress source, InetSocketAddress target, ConnectionOwners connectionOwners) {
         this.listener = listener;
+        this.address = new InetSocketAddress(listener.getInetAddress(), listener.getLocalPort());
         this.source = source;
         this.target = target;
         this.connectionOwners = connectionOwners;
@@ -88,21 +92,39 @@ public final class TcpProxy implements AutoCloseable {
 
     private static TcpProxy create(
             InetSocketAddress address, int port, InetAddress source, ConnectionOwners connectionOwners) {
+        TcpProxy proxy = new TcpProxy(
+                listen(address), source, new InetSocketAddress(InetAddress.getLoopbackAddress(), port), connectionOwners);
+        proxy.startAccepting();
+        return proxy;
+    }
+
+    private static ServerSocket listen(InetSocketAddress address) {
         try {
-            ServerSocket listener = new ServerSocket();
-            listener.bind(address, BACKLOG);
-            TcpProxy proxy = new TcpProxy(
-                    listener, source, new InetSocketAddress(InetAddress.getLoopbackAddress(), port), connectionOwners);
-            daemon("proxy-" + listener.getLocalPort(), proxy::accept);
-            return proxy;
+            ServerSocket socket = new ServerSocket();
+            socket.bind(address, BACKLOG);
+            return socket;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
+    private void startAccepting() {
+        ServerSocket socket = listener;
+        daemon("proxy-" + address.getPort(), () -> accept(socket));
+    }
+
     /** Returns the address of the proxy, {@code host:port}. */
     public String endpoint() {
-        return listener.getInetAddress().getHostAddress() + ":" + listener.getLocalPort();
+        return address.getAddress().getHostAddress() + ":" + address.getPort();
+    }
+
+    /** Refuses new connections, as the port of a process that has exited does. Otherwise the proxy accepts them, and then resets them. */
+    void refuse() {
+        try {
+            listener.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Drops all data in this direction. The connections stay open. */
@@ -122,7 +144,7 @@ public final class TcpProxy implements AutoCloseable {
         for (int i = 0; i < BACKLOG + 2; i++) {
             try (SocketChannel filler = SocketChannel.open()) {
                 filler.configureBlocking(false);
-                filler.connect(listener.getLocalSocketAddress());
+                filler.connect(address);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -154,7 +176,7 @@ public final class TcpProxy implements AutoCloseable {
         List<Link> unknown = links.stream().filter(link -> link.caller == null).toList();
         Map<Integer, String> names = connectionOwners.names(
                 unknown.stream().map(link -> link.client.getPort()).collect(Collectors.toSet()),
-                listener.getLocalPort());
+                address.getPort());
         unknown.forEach(link -> link.caller = names.get(link.client.getPort()));
     }
 
@@ -194,7 +216,11 @@ public final class TcpProxy implements AutoCloseable {
     }
 
     /** Ends all faults. Resets the connections that have lost data, because their streams are corrupt. */
-    public void heal() {
+    public synchronized void heal() {
+        if (open && listener.isClosed()) {
+            listener = listen(address);
+            startAccepting();
+        }
         rules.values().forEach(Rules::clear);
         partitioned.clear();
         trap.set(Trap.NONE);
@@ -235,14 +261,10 @@ public final class TcpProxy implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
         open = false;
         accepting.complete(null);
-        try {
-            listener.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        refuse();
         reset();
     }
 
@@ -254,15 +276,15 @@ public final class TcpProxy implements AutoCloseable {
         return found;
     }
 
-    private void accept() {
-        while (open) {
+    private void accept(ServerSocket socket) {
+        while (!socket.isClosed()) {
             try {
-                Socket client = listener.accept();
+                Socket client = socket.accept();
                 accepting.join();
                 accepted.incrementAndGet();
                 connect(client);
             } catch (IOException e) {
-                if (open) {
+                if (!socket.isClosed()) {
                     throw new UncheckedIOException(e);
                 }
             }

@@ -193,14 +193,15 @@ public enum Nemesis {
                 cluster.nodes().stream().filter(node -> node != leader).toList();
         TestNode follower = others.get(random.nextInt(others.size()));
         return switch (this) {
-            case KILL_LEADER -> kill(List.of(leader));
-            case KILL_FOLLOWER -> kill(List.of(follower));
+            case KILL_LEADER -> kill(cluster, List.of(leader));
+            case KILL_FOLLOWER -> kill(cluster, List.of(follower));
             case KILL_MAJORITY ->
                 kill(
+                        cluster,
                         cluster.nodes().size() == 3
                                 ? List.of(leader, follower)
                                 : List.of(leader, others.get(0), others.get(1)));
-            case KILL_ALL -> kill(cluster.nodes());
+            case KILL_ALL -> kill(cluster, cluster.nodes());
             case PAUSE_LEADER -> pause(leader);
             case PAUSE_FOLLOWER -> pause(follower);
             case ISOLATE_LEADER ->
@@ -270,7 +271,8 @@ public enum Nemesis {
                 : cluster.network().clientPort(node);
     }
 
-    private static InjectedFault kill(List<TestNode> nodes) {
+    private static InjectedFault kill(TestCluster cluster, List<TestNode> nodes) {
+        nodes.forEach(cluster.network()::refuse);
         List<Exit> exits = nodes.parallelStream().map(TestNode::kill).toList();
         return injected(names(nodes), () -> {
             nodes.forEach(node -> require(!node.isUp(), node + " is down"));
