@@ -73,12 +73,13 @@ groups:
           description: "'muster status' names the cause. Clients use the other nodes. Check the disk, the load and the network of the host."
 
       - alert: MusterCommitsStalled
-        expr: muster_raft_commit_wait_seconds > 5
+        # Each new leader counts from 0, so the last 30 s of all nodes count.
+        expr: max by (job) (muster_raft_commit_wait_seconds > 5 or max_over_time(muster_raft_commit_wait_seconds[30s]) > 5)
         for: 1m
         labels: {severity: critical}
         annotations:
           manual: docs/operating/network.md#find-the-fault
-          summary: "The leader {{ $labels.instance }} ({{ $labels.job }}) commits nothing, so writes fail."
+          summary: "The leader of {{ $labels.job }} commits nothing, so writes fail."
           description: "'muster status' names the likely cause. Start missing nodes, and check the disks and the links of the followers."
 
       - alert: MusterLinkFault

@@ -325,7 +325,12 @@ final class MetricsTest {
                     System.out.println(reason);
                     return abort(reason);
                 });
-        Child.of(program, "test", "rules", "src/test/resources/monitoring/alerts-test.yml")
+        Child.of(
+                        program,
+                        "test",
+                        "rules",
+                        "src/test/resources/monitoring/alerts-test.yml",
+                        "src/test/resources/monitoring/alerts-timing-test.yml")
                 .runOrFail();
     }
 
