@@ -93,7 +93,10 @@ public final class TcpProxy implements AutoCloseable {
     private static TcpProxy create(
             InetSocketAddress address, int port, InetAddress source, ConnectionOwners connectionOwners) {
         TcpProxy proxy = new TcpProxy(
-                listen(address), source, new InetSocketAddress(InetAddress.getLoopbackAddress(), port), connectionOwners);
+                listen(address),
+                source,
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+                connectionOwners);
         proxy.startAccepting();
         return proxy;
     }
@@ -175,8 +178,7 @@ public final class TcpProxy implements AutoCloseable {
     void identifyCallers() {
         List<Link> unknown = links.stream().filter(link -> link.caller == null).toList();
         Map<Integer, String> names = connectionOwners.names(
-                unknown.stream().map(link -> link.client.getPort()).collect(Collectors.toSet()),
-                address.getPort());
+                unknown.stream().map(link -> link.client.getPort()).collect(Collectors.toSet()), address.getPort());
         unknown.forEach(link -> link.caller = names.get(link.client.getPort()));
     }
 

@@ -98,6 +98,8 @@ public enum Nemesis {
     FILL_DISK,
     /** Each fsync of the leader takes 300 ms longer. Requires {@code badDisks}. */
     SLOW_DISK,
+    /** No fsync of one follower returns. It answers heartbeats, but confirms no entry. Requires {@code badDisks}. */
+    HANG_ONE_DISK,
     /** No fsync of any follower returns. Requires {@code badDisks}. */
     HANG_FOLLOWER_DISKS,
     /** No fsync of any node returns. Requires {@code badDisks}. */
@@ -131,6 +133,7 @@ public enum Nemesis {
                             FAIL_FSYNC,
                             FILL_DISK,
                             SLOW_DISK,
+                            HANG_ONE_DISK,
                             HANG_FOLLOWER_DISKS,
                             HANG_ALL_DISKS -> cluster.node(1).disk().isPresent();
                     default -> true;
@@ -165,6 +168,7 @@ public enum Nemesis {
                     BLOCK_LEADER_PORT,
                     BLOCK_FOLLOWER_PORT,
                     SLOW_FOLLOWER,
+                    HANG_ONE_DISK,
                     RESET_CLIENTS,
                     RING -> true;
             default -> false;
@@ -259,6 +263,7 @@ public enum Nemesis {
             case FAIL_FSYNC -> DiskFaults.failFsync(leader);
             case FILL_DISK -> DiskFaults.fill(leader);
             case SLOW_DISK -> DiskFaults.slow(leader);
+            case HANG_ONE_DISK -> DiskFaults.hang(List.of(follower));
             case HANG_FOLLOWER_DISKS -> DiskFaults.hang(others);
             case HANG_ALL_DISKS -> DiskFaults.hang(cluster.nodes());
             case RING -> dropping(cluster, "all", () -> cluster.network().ring());

@@ -2,6 +2,7 @@
 package dev.muster.testing.chaos;
 
 import static dev.muster.testing.chaos.Nemesis.BLOCK_FOLLOWER_PORT;
+import static dev.muster.testing.chaos.Nemesis.HANG_ONE_DISK;
 import static dev.muster.testing.chaos.Nemesis.ISOLATE_FOLLOWER;
 import static dev.muster.testing.chaos.Nemesis.ISOLATE_LEADER;
 import static dev.muster.testing.chaos.Nemesis.KILL_ALL;
@@ -23,7 +24,7 @@ public enum OperatorAction {
     TRANSFER_TO_DEAD,
     /** Transfers the leadership to a paused follower. */
     TRANSFER_TO_FROZEN,
-    /** Transfers the leadership to a follower that gets its entries late, or not at all. */
+    /** Transfers the leadership to a follower that confirms its entries late, or not at all. */
     TRANSFER_TO_LAGGING,
     /** Lets the leader choose its successor. */
     TRANSFER_TO_ANY,
@@ -68,7 +69,8 @@ public enum OperatorAction {
             case TRANSFER_TO_DEAD -> fault == KILL_FOLLOWER || fault == SILENCE_FOLLOWER;
             case TRANSFER_TO_FROZEN -> fault == PAUSE_FOLLOWER;
             case TRANSFER_TO_LAGGING ->
-                fault == SLOW_FOLLOWER || fault == ISOLATE_FOLLOWER || fault == BLOCK_FOLLOWER_PORT;
+                Set.of(SLOW_FOLLOWER, HANG_ONE_DISK, ISOLATE_FOLLOWER, BLOCK_FOLLOWER_PORT)
+                        .contains(fault);
             case TRANSFER_TO_ANY, RESTART -> fault.sparesMajority();
             case ADD_MEMBER, REMOVE_MEMBER -> OF_MEMBERS.contains(fault);
             case SNAPSHOT, BACKUP -> true;

@@ -19,7 +19,7 @@
  * <p><b>Faults</b> last 0.7 to 1.7 s, and those of the network until they have hit a message. Each has to show an
  * effect, or the run fails.
  *
- * <p><b>Liveness.</b> Writes have to go on during each fault of processes or network that leaves a connected majority
+ * <p><b>Liveness.</b> Writes have to go on during each fault that leaves a connected majority
  * at full speed, and after every fault. The run fails after 6 s without an acknowledged write, or after 8 s beside an
  * action of the operator, because a transfer may pause writes for 2 s. On an overloaded machine, {@code Liveness}
  * stretches that bound, up to three times. {@code SilentFaultsTest} has short runs that a mutant can name.

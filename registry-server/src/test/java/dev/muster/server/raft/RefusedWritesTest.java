@@ -83,17 +83,14 @@ final class RefusedWritesTest {
     }
 
     @Test
-    void transferToAMemberThatDoesNotAnswerNamesItAndPausesNoWrite() throws Exception {
+    void transferToAMemberThatDoesNotAnswerIsNotAttempted() throws Exception {
         String silent = group.founders.get(stopped).node();
-        // A follower that lags gets no request, so Ratis would wait for the timeout of the transfer.
-        get(leader.submit(RaftGroupFixture.register("orders", "missed")));
         assertThat(get(leader.answeringMembers())).hasSize(2);
 
         CompletableFuture<Void> transfer = leader.transferLeadership(silent, StepDownReason.OPERATOR);
 
-        assertThat(transfer).isCompletedExceptionally();
         assertThat(failureOf(transfer).error().getReason()).isEqualTo(Reason.REASON_UNAVAILABLE);
-        assertThat(failureOf(transfer).error().getMessage()).startsWith("the leader gets no answer from " + silent);
+        assertThat(failureOf(transfer).error().getMessage()).contains("the leader gets no answer from " + silent);
         get(leader.submit(RaftGroupFixture.register("orders", "after")));
     }
 

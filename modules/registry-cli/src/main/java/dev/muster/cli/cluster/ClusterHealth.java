@@ -69,7 +69,7 @@ public final class ClusterHealth {
             problems.add(Finding.problem(
                     CLUSTER,
                     "no leader is known: writes wait until a majority of the nodes is running and connected",
-                    "start the nodes that do not run"));
+                    "start the nodes that do not run; if a majority runs, repair the links between them"));
         }
         if (statuses.stream().map(NodeStatus::clusterId).distinct().count() > 1) {
             problems.add(Finding.problem(

@@ -589,9 +589,17 @@ public final class UnaryCalls {
                                     failure.describe(address)
                                             + (hasLongAnswer
                                                     ? "; a long answer had begun to arrive, so raise the timeout"
-                                                    : ""),
+                                                    : "")
+                                            + earlierRefusal(),
                                     0,
                                     failure.cause()));
+        }
+
+        /** The deadline usually ends the last attempt of a write that was refused again and again. The refusal explains more. */
+        private String earlierRefusal() {
+            return read || lastAnswer == null
+                    ? ""
+                    : "; an earlier attempt was refused: " + lastAnswer.error().getMessage();
         }
     }
 

@@ -126,8 +126,13 @@ public final class GroupAdmin {
         });
     }
 
-    /** Transfers leadership to the first of these members that takes it. Completes when this node knows the new leader. */
-    CompletableFuture<Void> transferTo(List<String> successors) {
+    /**
+     * Transfers leadership to the first of these members that takes it. Completes when this node knows the new leader.
+     *
+     * @param readiness completes when a member can take over at once. Ratis refuses writes during an attempt, and clients repeat a
+     *     transfer that has failed, so a member that is down or lags gets no attempt
+     */
+    CompletableFuture<Void> transferTo(List<String> successors, Function<Peer, CompletableFuture<Void>> readiness) {
         if (!leadership.current().leads()) {
             return CompletableFuture.failedFuture(leadership.notLeaderError());
         }
@@ -140,8 +145,21 @@ public final class GroupAdmin {
                     ReplicaException.of(Reason.REASON_UNAVAILABLE, "the members have changed: " + successors));
         }
         long timeout = Math.max(TRANSFER_TIMEOUT_MILLIS, timeouts.max().toMillis() * 2);
-        return tryEach(candidates, peer -> transfer(PeerAddresses.raftPeer(peer).getId(), timeout))
+        return tryEach(candidates, peer -> readiness.apply(peer).thenCompose(ready -> attempt(peer, timeout)))
                 .thenComposeAsync(done -> awaitOtherLeader());
+    }
+
+    /** After the timeout, the outcome is unknown: a member that was paused still gets the request, and then takes over. */
+    private CompletableFuture<Void> attempt(Peer successor, long timeoutMillis) {
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        return transfer(PeerAddresses.raftPeer(successor).getId(), timeoutMillis)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        System.nanoTime() - deadline < 0
+                                ? failure
+                                : ReplicaException.of(
+                                        Reason.REASON_UNKNOWN_OUTCOME,
+                                        successor.node() + " has not taken over within " + timeoutMillis
+                                                + " ms, but may still do so; see 'muster status'")));
     }
 
     /** Gives up leadership without a designated successor. */
@@ -172,19 +190,34 @@ public final class GroupAdmin {
     }
 
     /**
-     * Tries the candidates in order until one attempt succeeds. Fails with the error of the last attempt.
+     * Tries the candidates in order until one attempt succeeds. Fails with the error of the last attempt, or with that of the first
+     * one whose outcome is unknown.
      *
      * <p>Each further attempt runs on another thread than the one that reports the failure. Ratis reports it while it
      * holds a lock, and the next request would wait for a thread that needs this lock.
      */
     static CompletableFuture<Void> tryEach(List<Peer> candidates, Function<Peer, CompletableFuture<Void>> attempt) {
         List<Peer> others = candidates.subList(1, candidates.size());
-        return attempt.apply(candidates.get(0))
-                .exceptionallyComposeAsync(failure -> others.isEmpty()
-                        ? CompletableFuture.failedFuture(ReplicaException.of(
-                                Reason.REASON_UNAVAILABLE,
-                                "no other node could take over: " + Failures.unwrap(failure)))
-                        : tryEach(others, attempt));
+        return attempt.apply(candidates.get(0)).exceptionallyComposeAsync(failure -> {
+            Throwable cause = Failures.unwrap(failure);
+            CompletableFuture<Void> rest = others.isEmpty()
+                    ? CompletableFuture.failedFuture(ReplicaException.of(
+                            Reason.REASON_UNAVAILABLE, "no other node could take over: " + firstLine(cause)))
+                    : tryEach(others, attempt);
+            return isUnknownOutcome(cause)
+                    ? rest.exceptionallyCompose(later -> CompletableFuture.failedFuture(cause))
+                    : rest;
+        });
+    }
+
+    private static boolean isUnknownOutcome(Throwable failure) {
+        return failure instanceof ReplicaException known && known.error().getReason() == Reason.REASON_UNKNOWN_OUTCOME;
+    }
+
+    /** Ratis appends a stack trace to some messages. */
+    private static String firstLine(Throwable failure) {
+        String text = failure instanceof ReplicaException known ? known.error().getMessage() : failure.toString();
+        return text.lines().findFirst().orElse("");
     }
 
     private CompletableFuture<Void> transfer(@Nullable RaftPeerId target, long timeoutMillis) {

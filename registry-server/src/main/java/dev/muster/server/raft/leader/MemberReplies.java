@@ -6,6 +6,8 @@ import dev.muster.server.raft.replication.LeaderConfirmations;
 import dev.muster.server.raft.timeout.ElectionTimeouts;
 import dev.muster.server.raft.transport.PeerAddresses;
 import dev.muster.server.replica.Peer;
+import dev.muster.server.replica.ReplicaException;
+import dev.muster.v1.Reason;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** What a leader learns about the other members from their replies to its log entries. Thread-safe. */
 public final class MemberReplies {
     private static final long POLL_MILLIS = 50;
+    private static final long ENTRY_POLL_MILLIS = 5;
 
     private final String self;
     private final LeadershipTracker leadership;
@@ -92,6 +95,38 @@ public final class MemberReplies {
         return new CompletableFuture<@Nullable Void>()
                 .completeOnTimeout(null, POLL_MILLIS, TimeUnit.MILLISECONDS)
                 .thenCompose(timeout -> answeringSince(started));
+    }
+
+    /**
+     * Completes when the member has confirmed this log entry. Fails at once if the member does not answer, and otherwise after the longest
+     * election timeout.
+     */
+    CompletableFuture<Void> awaitEntry(Peer member, long index) {
+        return awaitEntry(member, index, System.nanoTime() + timeouts.max().toNanos());
+    }
+
+    private CompletableFuture<Void> awaitEntry(Peer member, long index, long deadline) {
+        if (!leadership.current().leads()) {
+            return CompletableFuture.failedFuture(leadership.notLeaderError());
+        }
+        if (followers().stream().noneMatch(follower -> follower.peer().equals(member) && follower.answers())) {
+            return unavailable("the leader gets no answer from " + member.node());
+        }
+        long missing = index - contact.matchIndex(idOf(member));
+        if (missing <= 0) {
+            return CompletableFuture.completedFuture(null);
+        }
+        if (System.nanoTime() - deadline > 0) {
+            return unavailable(member.node() + " is " + missing + " log entries behind the leader");
+        }
+        return new CompletableFuture<@Nullable Void>()
+                .completeOnTimeout(null, ENTRY_POLL_MILLIS, TimeUnit.MILLISECONDS)
+                .thenCompose(timeout -> awaitEntry(member, index, deadline));
+    }
+
+    private static CompletableFuture<Void> unavailable(String problem) {
+        return CompletableFuture.failedFuture(ReplicaException.of(
+                Reason.REASON_UNAVAILABLE, problem + " (expected: a member that serves; see 'muster status')"));
     }
 
     private static RaftPeerId idOf(Peer peer) {

@@ -11,9 +11,7 @@ import dev.muster.server.raft.replication.CommitProgress;
 import dev.muster.server.raft.timeout.ElectionTimeouts;
 import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.Peer;
-import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.ReplicaListener;
-import dev.muster.v1.Reason;
 import dev.muster.v1.StatusResponse;
 import java.time.Duration;
 import java.util.List;
@@ -97,23 +95,9 @@ public final class RatisLeader implements LeadershipController.Raft, ReplicaList
         return timeouts.max();
     }
 
-    /** Omits members that do not answer. Each attempt pauses writes until its timeout, and clients repeat a transfer that has failed. */
     @Override
     public CompletableFuture<Void> transferTo(List<String> successors) {
-        List<String> silent = members.followers().stream()
-                .filter(follower -> info.isLeader() && !follower.answers())
-                .map(follower -> follower.peer().node())
-                .toList();
-        List<String> answering =
-                successors.stream().filter(node -> !silent.contains(node)).toList();
-        if (answering.isEmpty()) {
-            return CompletableFuture.failedFuture(
-                    ReplicaException.of(
-                            Reason.REASON_UNAVAILABLE,
-                            "the leader gets no answer from " + String.join(" or ", successors)
-                                    + " (expected: a member that runs and is connected; see 'muster status'); the leader stays"));
-        }
-        return admin.transferTo(answering);
+        return admin.transferTo(successors, member -> members.awaitEntry(member, info.getLastAppliedIndex()));
     }
 
     @Override

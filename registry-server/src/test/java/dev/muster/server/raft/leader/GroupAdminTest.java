@@ -12,7 +12,9 @@ import dev.muster.server.raft.config.RaftGroupConfig;
 import dev.muster.server.raft.timeout.ElectionTimeouts;
 import dev.muster.server.raft.transport.PeerAddresses;
 import dev.muster.server.replica.Peer;
+import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.ReplicaListeners;
+import dev.muster.v1.Reason;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -62,6 +64,17 @@ final class GroupAdminTest {
         assertThatThrownBy(() -> done.get(Hang.SECONDS, TimeUnit.SECONDS))
                 .hasMessageContaining("no other node could take over")
                 .hasMessageContaining("failure 2");
+    }
+
+    @Test
+    void attemptWithAnUnknownOutcomeDecidesTheError() throws Exception {
+        CompletableFuture<Void> done = GroupAdmin.tryEach(PEERS.subList(0, 2), peer -> attempt());
+
+        next().completeExceptionally(ReplicaException.of(Reason.REASON_UNKNOWN_OUTCOME, "n1 may still take over"));
+        next().completeExceptionally(ReplicaException.of(Reason.REASON_UNAVAILABLE, "n2 lags"));
+
+        assertThatThrownBy(() -> done.get(Hang.SECONDS, TimeUnit.SECONDS))
+                .hasMessageContainingAll("UNKNOWN_OUTCOME", "n1 may still take over");
     }
 
     /** Ratis blocks the caller on its lock, and the caller may be a thread that reads the connections of clients. */
