@@ -42,11 +42,11 @@ final class StepRunner {
     /** Executes one step, and returns its record for the history. All nodes serve before and afterwards. */
     Fault run(Step step, Random random) {
         long start = System.nanoTime();
-        Optional<Operator.Task> task = step.action().map(action -> operator.prepare(action, random));
         if (step.isIdle()) {
             clients.pause();
             StateHashes.awaitQuiet(cluster);
         }
+        Optional<Operator.Task> task = step.action().map(action -> operator.prepare(action, random));
         boolean actsFirst = step.action().filter(OperatorAction::precedesFault).isPresent();
         CompletableFuture<String> early = begin(task.filter(any -> actsFirst), "");
         if (actsFirst) {
