@@ -193,7 +193,6 @@ final class ConsoleChangesTest {
     }
 
     @Test
-    @Tag("system")
     void failingWritesAreTheFirstFindingAndNoOtherSaysThatTheRegistryWorks(TestCluster cluster) {
         Browser browser = BROWSER.open(cluster.node(1), "nodes");
         String findings = """
