@@ -24,6 +24,24 @@ run() {
   for pid in "$rack"/*/pid; do
     if [[ -e $pid ]]; then cut_power "$(basename "$(dirname "$pid")")"; fi
   done
+  if [[ -d $(cpu_group) ]]; then rmdir "$(cpu_group)"; fi
+}
+
+# Gives these hosts together the CPU share of one process, so that they cannot starve the others. They must run without systemd.
+share_cpu() {
+  local host pid
+  mkdir "$(cpu_group)"
+  for host in "$@"; do
+    for pid in $(pgrep --ns "$(<"$rack/$host/pid")" --nslist pid); do
+      echo "$pid" >"$(cpu_group)/cgroup.procs" || [[ ! -e /proc/$pid ]]
+    done
+  done
+}
+
+cpu_group() {
+  local top=/sys/fs/cgroup
+  if [[ -d $top/cpu ]]; then top+=/cpu; fi
+  echo "$top/rack-$(readlink /proc/1/ns/pid | tr -dc 0-9)"
 }
 
 # Copies a distribution and creates its archives of classes. Keeps those of an earlier copy with the same jars.

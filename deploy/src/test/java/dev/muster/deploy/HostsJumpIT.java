@@ -49,6 +49,8 @@ final class HostsJumpIT {
                     .isZero();
         }
         rack.connectThrough("jump");
+        // Otherwise the node and the holder of the lock would get a fiftieth of a CPU, and the lock would expire.
+        rack.shareCpu(HOSTS.subList(1, HOSTS.size()));
         assertThat(rack.on("h30", "echo \"$SSH_CONNECTION\"").text()).contains("Welcome10.77.0.100 ");
 
         operate("hosts.sh setup h1 --services " + String.join(",", HOSTS.subList(1, HOSTS.size())));

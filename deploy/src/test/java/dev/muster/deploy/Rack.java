@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +35,9 @@ final class Rack {
             Path.of("src/test/resources/rack.sh").toAbsolutePath().toString();
     private static final Path SYSTEMD = Path.of("/lib/systemd/systemd");
     private static final Duration MOST = Duration.ofMinutes(5);
+
+    /** The limit of a command grows with the hosts, which share the CPUs of this machine. Setting up one takes 20 s of CPU time. */
+    private static final Duration MOST_PER_HOST = Duration.ofSeconds(30);
 
     private final Path folder;
     private final Path inside;
@@ -155,6 +159,11 @@ final class Rack {
                 addresses.entrySet().stream()
                         .map(host -> "%s %s %2$s.muster %2$s.muster.reg.svc".formatted(host.getValue(), host.getKey()))
                         .toArray(String[]::new));
+    }
+
+    /** Keeps many busy hosts from taking the CPUs of the others, as if those were separate machines. */
+    void shareCpu(List<String> hosts) throws IOException, InterruptedException {
+        rack("share_cpu", hosts.toArray(String[]::new));
     }
 
     /** Ends all processes of a host at once. What it has written stays. */
@@ -331,7 +340,8 @@ final class Rack {
     }
 
     private Result run(Stream<String> command) throws IOException, InterruptedException {
-        return Script.run(MOST, folder, variables(), enter(command).toArray(String[]::new));
+        Duration limit = Collections.max(List.of(MOST, MOST_PER_HOST.multipliedBy(addresses.size())));
+        return Script.run(limit, folder, variables(), enter(command).toArray(String[]::new));
     }
 
     private List<String> enter(Stream<String> command) {
