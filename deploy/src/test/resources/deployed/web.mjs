@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A service that answers with the content of its file "version". The version "picky" does not start on the host epsilon.
+// A service that answers with the content of its file "version". The version "picky" does not start on the host epsilon,
+// and the version "broken" answers with 500.
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { hostname } from 'node:os';
@@ -9,4 +10,5 @@ if (version === 'picky' && hostname() === 'epsilon') {
   console.log('no database on this host');
   process.exit(3);
 }
-createServer((request, response) => response.setHeader('connection', 'close').end(version)).listen(process.env.PORT);
+const status = version === 'broken' ? 500 : 200;
+createServer((request, response) => response.writeHead(status, { connection: 'close' }).end(version)).listen(process.env.PORT);

@@ -52,8 +52,19 @@ abstract class RecordedData {
     private static final String DEPLOYED = "keeper-deployed";
     private static final String HISTORY = "keeper-history";
     private static final String AFTER_CHANGE = "backup-after-change";
-    /** These print no JSON, or need a keeper in place of a node. */
-    private static final List<String> WITHOUT_JSON = List.of("checker", "help", "keeper", "notify", "tour");
+    /** These print no JSON, or need a keeper or ssh in place of a node. */
+    private static final List<String> WITHOUT_JSON = List.of(
+            "checker",
+            "deploy",
+            "help",
+            "history",
+            "keeper",
+            "logs",
+            "notify",
+            "restart",
+            "rollback",
+            "tour",
+            "undeploy");
 
     @TempDir
     private Path folder;

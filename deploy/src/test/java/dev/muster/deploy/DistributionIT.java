@@ -34,8 +34,7 @@ final class DistributionIT {
 
     @Test
     void everyJarBelongsToAProgramSoThatNoDemoIsInstalled() throws IOException {
-        // The planner of hosts.sh is a program without a class path.
-        StringBuilder used = new StringBuilder("/registry-planner-" + System.getProperty("muster.version") + ".jar:");
+        StringBuilder used = new StringBuilder();
         for (Path classPath : files(HOME.resolve("lib"), ".classpath")) {
             String program = classPath.getFileName().toString().replace(".classpath", "");
             used.append("/" + program + "-" + System.getProperty("muster.version") + ".jar:");

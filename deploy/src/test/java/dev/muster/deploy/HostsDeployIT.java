@@ -89,6 +89,7 @@ final class HostsDeployIT {
     private void jarOfTheManualServes() throws Exception {
         Files.copy(JAR, folder.resolve("tickets.jar"));
 
+        Files.writeString(folder.resolve("tickets.env"), "# The jar has its own database.\n");
         String release = releaseIn(operate(Manual.commands(PAGE, "Deploy").get(0)));
 
         assertThat(operate(Manual.commands(PAGE, "Verify").get(0))).containsPattern(release + " +current");
@@ -197,7 +198,7 @@ final class HostsDeployIT {
         assertThat(call("web", "/")).containsOnly("3");
         rack.succeeds("epsilon", "mv /root/version " + directory);
 
-        operate(Manual.commands(PAGE, "Roll back").get(0).replace("tickets", "web"));
+        operate(Manual.commands(PAGE, "Roll back").get(0).replace("tickets", "web --hosts delta,epsilon"));
 
         assertThat(call("web", "/")).containsOnly("2");
     }

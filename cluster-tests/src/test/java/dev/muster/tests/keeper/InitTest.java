@@ -9,6 +9,7 @@ import com.google.gson.JsonParser;
 import dev.muster.cli.InProcessCli;
 import dev.muster.client.Endpoint;
 import dev.muster.client.ServiceInstance;
+import dev.muster.support.FreePorts;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.ClusterTest.Tls;
 import dev.muster.testing.KeeperHost;
@@ -126,6 +127,31 @@ final class InitTest {
         muster("maintenance", "start", "--service=web", "--reason", "test", "--yes");
         await().until(() -> unit().get("maintenance").getAsString().equals("yes"));
         assertThat(unit().getAsJsonObject("ports").get("http").getAsInt()).isPositive();
+    }
+
+    @Test
+    void applyNamesThePortsThatTheManifestDoesNotKnow() throws Exception {
+        Programs.find("node");
+        int fixed = FreePorts.next();
+        Path folder = release("web");
+        // The program opens the assigned port only after the test has seen the message about the fixed one.
+        Files.writeString(folder.resolve("server.mjs"), """
+                import { existsSync } from 'node:fs';
+                import { createServer } from 'node:http';
+                import { setTimeout } from 'node:timers/promises';
+                createServer().listen(%d);
+                while (!existsSync('go')) await setTimeout(50);
+                createServer().listen(process.env.PORT);
+                """.formatted(fixed));
+        start("idle", "argv: [/bin/sleep, '600']\ntrial: 0s\n");
+        host.manifest("web", muster("keeper", "init", folder.toString()).out().replace("trial: 10s", "trial: 0s"));
+
+        Apply apply = Apply.begin(host).awaitStep("not ready; it listens at port " + fixed + ", but not at ");
+        Files.createFile(folder.resolve("go"));
+        apply.succeeds();
+
+        apply.awaitStep("web: the program also listens at port " + fixed
+                + ", where the process of the next deployment will collide");
     }
 
     private Path release(String name) throws IOException {

@@ -56,6 +56,20 @@ public final class ListenerTable {
         return ports.stream().collect(Collectors.toMap(port -> port, port -> new ListenerTable(lines, port)));
     }
 
+    /** Returns the ports of those of these sockets that listen, in ascending order. Their names are those of {@link #socketsAt}. */
+    static List<Integer> portsOf(Set<String> sockets) throws IOException {
+        return listeningLines().stream()
+                .map(line -> line.strip().split("\\s+"))
+                .filter(fields -> fields.length > INODE_FIELD
+                        && fields[STATE_FIELD].equals(LISTEN_STATE)
+                        && sockets.contains("socket:[" + fields[INODE_FIELD] + "]"))
+                .map(fields ->
+                        Integer.parseInt(fields[ADDRESS_FIELD].substring(fields[ADDRESS_FIELD].indexOf(':') + 1), 16))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
     /** Reads only the lines of listening sockets. All connections of a busy host could fill a small heap. */
     private static List<String> listeningLines() throws IOException {
         List<String> lines = new ArrayList<>();

@@ -37,6 +37,14 @@ public record ListeningProcesses(List<ProcessHandle> visible, boolean hasHidden)
         }
     }
 
+    /** Returns the TCP ports at which a process and its descendants listen, as far as the user may inspect them. */
+    public static List<Integer> portsOf(long pid) throws IOException {
+        return ListenerTable.portsOf(ProcessHandle.of(pid).stream()
+                .flatMap(process -> Stream.concat(Stream.of(process), process.descendants()))
+                .flatMap(process -> openFiles(process).stream())
+                .collect(Collectors.toSet()));
+    }
+
     /** Returns whether the address belongs to this host. */
     public static boolean isLocal(HostPort address) {
         return !localAddresses(address).isEmpty();

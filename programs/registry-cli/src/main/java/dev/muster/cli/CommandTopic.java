@@ -3,6 +3,7 @@ package dev.muster.cli;
 
 /** The groups of the top-level commands, in the order of the help. */
 enum CommandTopic {
+    DEPLOYMENT("Services on your hosts, over ssh"),
     SERVICES("Services"),
     COORDINATION("Locks and unique numbers"),
     CLUSTER("Cluster"),

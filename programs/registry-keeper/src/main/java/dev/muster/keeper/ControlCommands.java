@@ -194,7 +194,7 @@ final class ControlCommands implements RequestHandler {
 
     @Override
     public RolloutProgress progress(Request.Progress request) {
-        return rollouts.withLoopbackWarnings(onLoop(() -> rollouts.progress(request)));
+        return rollouts.withPorts(request, onLoop(() -> rollouts.progress(request)));
     }
 
     @Override

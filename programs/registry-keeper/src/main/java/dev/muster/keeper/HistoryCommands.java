@@ -122,7 +122,8 @@ final class HistoryCommands {
                         view.state(release),
                         Optional.of(release.atMillis()),
                         release.version(),
-                        release.cause()))
+                        release.cause(),
+                        release.attribution()))
                 .toList();
         return new ReleaseList(releases, view.history().previous(view.ids()).map(Release::id));
     }
@@ -178,7 +179,7 @@ final class HistoryCommands {
                 .map(Target::prepared)
                 .toList();
         RolloutAnswer.Result result = rollouts.begin(
-                request.options(),
+                request.options().withLabel(release.label()),
                 defined,
                 problems,
                 () -> Plan.of(units, targets, defined, Plan.Removal.SURPLUS_COPIES),

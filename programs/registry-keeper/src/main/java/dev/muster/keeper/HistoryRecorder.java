@@ -45,7 +45,7 @@ final class HistoryRecorder {
             Manifest manifest = outcome.manifest();
             outcome.failure()
                     .ifPresentOrElse(
-                            reason -> histories.failed(manifest, reason, now),
+                            reason -> histories.failed(manifest, reason, operations.requesterOf(manifest), now),
                             () -> deployed.put(
                                     manifest.name(), manifest.source().text()));
         }

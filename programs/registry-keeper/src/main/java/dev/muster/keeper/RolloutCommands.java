@@ -5,6 +5,7 @@ import static dev.muster.keeper.control.Tasks.waitFor;
 
 import dev.muster.config.FileProblem;
 import dev.muster.config.TokenFile;
+import dev.muster.config.VariableParser;
 import dev.muster.config.node.Settings;
 import dev.muster.host.control.Busy;
 import dev.muster.host.control.Outcome;
@@ -24,6 +25,7 @@ import dev.muster.keeper.manifest.ManifestAdvice;
 import dev.muster.keeper.manifest.Manifests;
 import dev.muster.keeper.manifest.RegistryRules;
 import dev.muster.keeper.process.Account;
+import dev.muster.keeper.rollout.ActualPorts;
 import dev.muster.keeper.rollout.HostUnits;
 import dev.muster.keeper.rollout.Plan;
 import dev.muster.keeper.rollout.PlannedChange;
@@ -31,6 +33,7 @@ import dev.muster.keeper.rollout.Rollout;
 import dev.muster.keeper.rollout.RolloutCoordinator;
 import dev.muster.keeper.rollout.Shutdown;
 import dev.muster.keeper.rollout.Target;
+import dev.muster.keeper.rollout.UnreadyPorts;
 import dev.muster.keeper.unit.Unit;
 import dev.muster.keeper.unit.context.KeeperContext;
 import dev.muster.keeper.unit.probing.ProbeReport;
@@ -55,12 +58,14 @@ final class RolloutCommands {
     private final HostUnits units;
     private final RolloutCoordinator operations;
     private final KeeperContext context;
+    private final UnreadyPorts unreadyPorts;
 
     RolloutCommands(KeeperConfig config, HostUnits units, RolloutCoordinator operations, KeeperContext context) {
         this.config = config;
         this.units = units;
         this.operations = operations;
         this.context = context;
+        this.unreadyPorts = new UnreadyPorts(context.clock());
     }
 
     // ---- on a thread of the socket, because they read files
@@ -107,15 +112,27 @@ final class RolloutCommands {
         return new Planned(plan.changes(), remarks, plan.rollout());
     }
 
-    /**
-     * Adds warnings about programs that listen only on loopback to the answer of {@link #progress}, once the rollout is
-     * done.
-     */
-    RolloutProgress withLoopbackWarnings(RolloutProgress progress) {
-        return progress.state() == RolloutState.DONE
-                ? progress.plusWarnings(
+    /** Adds what the sockets of the new processes show to the answer of {@link #progress}. */
+    RolloutProgress withPorts(Request.Progress request, RolloutProgress progress) {
+        Supplier<Stream<Rollout>> rollout = () -> operations.find(request.rollout()).stream();
+        if (progress.state() != RolloutState.DONE) {
+            return progress.withListening(onLoop(() -> rollout.get()
+                            .flatMap(each -> each.changing().stream())
+                            .flatMap(unit -> ActualPorts.ofUnready(unit).stream())
+                            .findAny())
+                    .map(unreadyPorts::describe)
+                    .orElse(""));
+        }
+        List<ActualPorts> deployed = onLoop(() -> rollout.get()
+                .flatMap(each -> each.deployedUnits().stream())
+                .flatMap(name -> units.find(name).flatMap(ActualPorts::ofReady).stream())
+                .toList());
+        return progress.plusWarnings(
                         onLoop(() -> new RunningPrograms(units.all())).loopbackWarnings())
-                : progress;
+                .plusWarnings(deployed.stream()
+                        .flatMap(ports -> ports.overlapWarning().stream())
+                        .distinct()
+                        .toList());
     }
 
     /** The warning if some of these units could read a secret of this keeper or of a node. */
@@ -194,7 +211,7 @@ final class RolloutCommands {
                     var unused = Account.named(manifest.launch().user().get()).commandPrefix();
                 }
                 targets.add(new Target(
-                        manifest, EnvironmentFile.digest(EnvironmentFile.read(manifest.launch())), isAlwaysReplaced));
+                        manifest, VariableParser.digest(EnvironmentFile.read(manifest.launch())), isAlwaysReplaced));
             } catch (IOException e) {
                 problems.add(e.getMessage() + place);
             }
@@ -247,10 +264,15 @@ final class RolloutCommands {
                 return new Planned(described, remarks, Optional.empty());
             }
             preparation.run();
-            changes.forEach(change ->
-                    change.target().ifPresent(target -> operations.requested(target.manifest(), options.by())));
+            changes.forEach(change -> change.target()
+                    .ifPresent(target -> operations.requested(target.manifest(), options.attribution())));
             String id = operations.add(new Rollout(
-                    units, defined, plan, options.force(), context.clock().instant()));
+                    units,
+                    defined,
+                    plan,
+                    options.force(),
+                    options.attribution(),
+                    context.clock().instant()));
             return new Planned(described, remarks, Optional.of(id));
         });
     }
@@ -310,7 +332,8 @@ final class RolloutCommands {
                 List.copyOf(rollout.log()),
                 rollout.logHint(),
                 warnings.stream().distinct().toList(),
-                Optional.of(isProbing));
+                Optional.of(isProbing),
+                "");
     }
 
     Outcome cancel() {

@@ -23,8 +23,22 @@ import java.util.stream.Stream;
 /** Reads the command line of {@code hosts.sh}. Refuses one that is wrong by itself, before any host is asked. For one use. */
 final class ArgumentParser {
     private static final Set<String> COMMANDS = Set.of(
-            "setup", "up", "status", "restart", "add", "remove", "replace", "renew", "down", "deploy", "rollback");
-    private static final String HOST = "[a-zA-Z0-9._:@][a-zA-Z0-9._:@-]*";
+            "setup",
+            "up",
+            "status",
+            "restart",
+            "add",
+            "remove",
+            "replace",
+            "renew",
+            "down",
+            "backup",
+            "deploy",
+            "rollback");
+    static final int MAX_SERVICE_HOSTS = 100;
+    static final String KEYSPACE = "[a-zA-Z0-9][a-zA-Z0-9._-]*\\*?";
+    static final String RELEASE = "[0-9a-f]{12}";
+    static final String HOST = "[a-zA-Z0-9._:@][a-zA-Z0-9._:@-]*";
     private static final String LISTED_HOST = "[a-zA-Z0-9._:][a-zA-Z0-9._:@-]*";
 
     private final String command;
@@ -83,7 +97,7 @@ final class ArgumentParser {
     }
 
     private int operandCount() {
-        return is("deploy") ? 2 : is("rollback") ? 1 : 0;
+        return is("deploy") ? 2 : is("rollback", "backup") ? 1 : 0;
     }
 
     private void readOption(String word) {
@@ -127,13 +141,13 @@ final class ArgumentParser {
                         "only with setup and up, and up to 63 lower-case letters, digits, '.', '_' and '-'");
             case KEYSPACE ->
                 value(
-                        text -> is("deploy") && text.matches("[a-zA-Z0-9][a-zA-Z0-9._-]*\\*?"),
+                        text -> is("deploy") && text.matches(KEYSPACE),
                         here,
                         "without a name",
                         "only with deploy, and the name of a keyspace");
             case TO ->
                 value(
-                        text -> is("rollback") && text.matches("[0-9a-f]{12}"),
+                        text -> is("rollback") && text.matches(RELEASE),
                         here,
                         "without a release",
                         "only with rollback, and the 12 characters of a release");
@@ -201,8 +215,12 @@ final class ArgumentParser {
         require(twice.isEmpty(), twice + ": listed twice (expected: each host once)");
         require(
                 operandCount() == 0 || !hosts.isEmpty(),
-                command + ": no host (expected: deploy NAME.yaml ARTIFACT HOST..., or rollback NAME HOST...)");
-        int most = operandCount() > 0 ? 100 : is("replace") ? 7 : is("remove") ? 6 : 5;
+                command + ": no host (expected: "
+                        + (is("backup")
+                                ? "backup FILE HOST..."
+                                : "deploy NAME.yaml ARTIFACT HOST..., or rollback NAME HOST...")
+                        + ")");
+        int most = operandCount() > 0 ? MAX_SERVICE_HOSTS : is("replace") ? 7 : is("remove") ? 6 : 5;
         requireHosts(!hosts.isEmpty() && hosts.size() <= most, "1 to " + most);
     }
 
@@ -215,7 +233,14 @@ final class ArgumentParser {
         Optional<String> lost = is("remove", "replace") ? Optional.of(hosts.remove(0)) : Optional.empty();
         Optional<String> added = adds || is("replace") ? Optional.of(hosts.remove(0)) : Optional.empty();
         added.ifPresent(hosts::add);
-        return new Arguments(command, List.copyOf(operands), List.copyOf(hosts), lost, added, Map.copyOf(options));
+        return new Arguments(
+                command,
+                List.copyOf(operands),
+                List.copyOf(hosts),
+                lost,
+                added,
+                Map.copyOf(options),
+                ServiceSettings.OF_SCRIPT);
     }
 
     private void requireHosts(boolean condition, String expected) {

@@ -10,14 +10,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A valid command line of {@code hosts.sh}. Immutable.
+ * A valid command line of {@code hosts.sh}, or of a command of {@code muster} for one service. Immutable.
  *
  * @param command the first word
- * @param operands the manifest and the artifact of {@code deploy}, or the service of {@code rollback}
+ * @param operands the manifest and the artifact of {@code deploy}, the service of another such command, or the file of {@code backup}
  * @param hosts the hosts of the cluster after the command; a new one is the last
  * @param lost the host that leaves
  * @param added the host that joins
  * @param options the values of each option that was given; none for a flag
+ * @param service the options that only the commands of {@code muster} have
  */
 record Arguments(
         String command,
@@ -25,7 +26,8 @@ record Arguments(
         List<String> hosts,
         Optional<String> lost,
         Optional<String> added,
-        Map<Option, List<String>> options) {
+        Map<Option, List<String>> options,
+        ServiceSettings service) {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(5);
 
     enum Option {
@@ -78,8 +80,8 @@ record Arguments(
     }
 
     /** Returns whether the command concerns one service, and not the cluster. */
-    boolean changesRelease() {
-        return !operands.isEmpty();
+    boolean concernsService() {
+        return !operands.isEmpty() && !command.equals("backup");
     }
 
     /** Returns the facts of the request that the planner takes from the command line. */
@@ -94,7 +96,7 @@ record Arguments(
                 .filter(this::has)
                 .map(flag -> flag.word() + " yes");
         return Stream.concat(
-                        flags,
+                        Stream.concat(flags, service.facts().stream()),
                         Stream.of(
                                 "command " + planned,
                                 "hosts " + String.join(" ", hosts),

@@ -17,12 +17,13 @@ import java.util.stream.Stream;
  *
  * @param files the content of the release
  * @param facts what the planner needs to know of them and of the manifest
+ * @param label the name of the release, unless the operator gives one
  */
-record Artifact(FileTree files, List<String> facts) {
+record Artifact(FileTree files, List<String> facts, String label) {
     /** The keeper refuses a manifest that is larger. */
     private static final int MAX_MANIFEST_BYTES = 65_536;
 
-    private static final String SUFFIX = ".yaml";
+    static final String SUFFIX = ".yaml";
 
     /** Reads a manifest, and the file or directory with the program. */
     static Artifact read(String manifestName, String programName, TlsDirectory tls, Terminal terminal)
@@ -52,7 +53,8 @@ record Artifact(FileTree files, List<String> facts) {
                             "manifest " + encodedManifest,
                             "checksum " + files.checksum(),
                             "file " + (isDirectory ? "" : nameOf(program)),
-                            "size " + files.kibibytes()));
+                            "size " + files.kibibytes()),
+                    ReleaseLabel.of(program, System.getenv()));
         } catch (FileTree.SpecialFileException e) {
             throw Failure.refused(e.getFile() + " (expected: only files, directories and links)");
         } catch (IOException e) {
@@ -61,7 +63,7 @@ record Artifact(FileTree files, List<String> facts) {
     }
 
     /** Reads a manifest in any encoding that the keeper accepts. */
-    private static String textOf(Path manifest) throws IOException {
+    static String textOf(Path manifest) throws IOException {
         if (Files.size(manifest) > MAX_MANIFEST_BYTES) {
             throw Failure.refused(manifest + ": too large (expected: at most " + MAX_MANIFEST_BYTES + " bytes)");
         }

@@ -40,8 +40,13 @@ record DeploymentLock(StepContext context, String service, String host) {
                     "the lock of " + service
                             + " is lost, because its host or the registry does not answer. No further host is changed,"
                             + " so the hosts may have different releases. When the cause is removed, run this command again;"
-                            + " to take a deployment back instead, run \"hosts.sh rollback " + service + " "
-                            + String.join(" ", context.arguments().hosts()) + "\"");
+                            + " to take a deployment back instead, run \"" + rollback(context.arguments()) + "\"");
         }
+    }
+
+    private String rollback(Arguments arguments) {
+        return arguments.service().isScript()
+                ? "hosts.sh rollback " + service + " " + String.join(" ", arguments.hosts())
+                : "muster rollback " + service + " --hosts " + String.join(",", arguments.hosts());
     }
 }

@@ -44,7 +44,7 @@ final class Execution {
         StepContext context =
                 new StepContext(arguments, terminal, distribution, tls, hosts, new PlannedCluster(tls), planning);
         Optional<Artifact> artifact = Optional.empty();
-        if (arguments.changesRelease()) {
+        if (arguments.concernsService()) {
             artifact = describeService(context);
             context.ask(Topic.SURVEY, arguments.hosts(), new HostQuery.SurveyKeeper());
         } else {

@@ -114,7 +114,27 @@ final class Hosts {
 
     /** Calls one host, and passes its lines on while it runs. Returns the exit code. */
     int follow(String host, HostRequest request, Consumer<String> output, Consumer<String> errors) {
-        Listener listener = new Listener() {
+        return follow(host, Call.of(request), output, errors);
+    }
+
+    int follow(String host, Call call, Consumer<String> output, Consumer<String> errors) {
+        return Math.min(
+                start(host, call, passingOn(output, errors, false)).join().code(), Answer.NO_ANSWER);
+    }
+
+    /** Begins a call whose output has no limit, and passes its lines on while it runs. */
+    CompletableFuture<Answer> stream(
+            String host, HostRequest request, Consumer<String> output, Consumer<String> errors) {
+        return start(host, Call.of(request), passingOn(output, errors, true));
+    }
+
+    private static Listener passingOn(Consumer<String> output, Consumer<String> errors, boolean isUnbounded) {
+        return new Listener() {
+            @Override
+            public boolean isUnbounded() {
+                return isUnbounded;
+            }
+
             @Override
             public boolean output(String line) {
                 output.accept(line);
@@ -126,6 +146,5 @@ final class Hosts {
                 errors.accept(line);
             }
         };
-        return Math.min(start(host, Call.of(request), listener).join().code(), Answer.NO_ANSWER);
     }
 }

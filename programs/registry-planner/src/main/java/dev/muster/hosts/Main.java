@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.hosts;
 
-import dev.muster.hosts.ssh.HostProgram;
-import dev.muster.hosts.ssh.Ssh;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -11,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -22,12 +19,6 @@ public final class Main {
     private final Path scripts;
     private final String locale;
     private volatile boolean hasEnded;
-
-    /** A part of a command. */
-    @FunctionalInterface
-    private interface Work {
-        int run() throws IOException, InterruptedException;
-    }
 
     private Main(Terminal terminal, Distribution distribution, Path scripts, String locale) {
         this.terminal = terminal;
@@ -43,7 +34,7 @@ public final class Main {
     public static void main(String[] words) {
         Terminal terminal = new Terminal(utf8(FileDescriptor.out), utf8(FileDescriptor.err));
         Main main = new Main(terminal, new Distribution(Path.of(words[0])), Path.of(words[1]), words[2]);
-        int code = main.exitCode(() -> main.run(List.of(words).subList(3, words.length)));
+        int code = Session.exitCode(terminal, () -> main.run(List.of(words).subList(3, words.length)));
         main.hasEnded = true;
         // After a signal, the JVM exits with the code for that signal.
         if (!terminal.isInterrupted()) {
@@ -55,23 +46,6 @@ public final class Main {
         return new PrintStream(new FileOutputStream(descriptor), true, StandardCharsets.UTF_8);
     }
 
-    private int exitCode(Work work) {
-        try {
-            return work.run();
-        } catch (Failure e) {
-            Optional.ofNullable(e.getMessage())
-                    .filter(message -> !message.isEmpty())
-                    .ifPresent(terminal::say);
-            return e.code();
-        } catch (IOException e) {
-            terminal.say("a file or program of this machine cannot be used: " + e);
-            return Failure.FAILED;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return Failure.FAILED;
-        }
-    }
-
     private int run(List<String> words) throws IOException, InterruptedException {
         List<String> usage = Files.readAllLines(scripts.resolve("usage.txt"));
         Optional<Arguments> arguments = ArgumentParser.parse(words, () -> usage.forEach(terminal::printError));
@@ -80,20 +54,17 @@ public final class Main {
             return 0;
         }
         boolean createsCaches = createsCaches();
-        HostProgram program = HostProgram.read(
-                List.of(distribution.directory().resolve("bin/launcher/java.sh"), scripts.resolve("start.sh")),
-                distribution.programJars(),
-                arguments.get().prerequisites());
-        Ssh ssh = new Ssh(sshCommand(), program, this::restoreLocale);
+        Session session =
+                new Session(distribution, scripts, locale, arguments.get().prerequisites(), terminal);
         // The hook also runs after SIGINT and SIGTERM.
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             if (!hasEnded) {
                 terminal.interrupt();
             }
-            ssh.close();
+            session.close();
         }));
-        Hosts hosts = new Hosts(ssh::start, terminal);
-        Work planned = () -> {
+        Hosts hosts = session.hosts();
+        Session.Work planned = () -> {
             new Execution(arguments.get(), terminal, distribution, hosts, createsCaches).run();
             return 0;
         };
@@ -101,9 +72,16 @@ public final class Main {
         switch (arguments.get().command()) {
             case "status" -> {
                 SimpleCommands.NodeStatus nodes = simple.status();
-                int services = nodes.hasInventory() ? exitCode(planned) : 0;
+                int services = nodes.hasInventory() ? Session.exitCode(terminal, planned) : 0;
                 int problems = nodes.host().map(simple::problems).orElse(0);
                 return nodes.code() != 0 ? nodes.code() : services != 0 ? services : problems;
+            }
+            case "backup" -> {
+                return new BackupFetch(hosts, terminal, distribution)
+                        .run(
+                                arguments.get().hosts(),
+                                Path.of(arguments.get().operands().get(0)),
+                                arguments.get().has(Arguments.Option.DRY_RUN));
             }
             case "down" -> {
                 simple.down();
@@ -116,23 +94,10 @@ public final class Main {
     }
 
     private static boolean createsCaches() {
-        String value = variable("MUSTER_AOT_CACHE");
+        String value = Objects.requireNonNullElse(System.getenv("MUSTER_AOT_CACHE"), "");
         if (!value.matches("on|off|")) {
             throw Failure.refused("MUSTER_AOT_CACHE: " + value + " (expected: on or off)");
         }
         return !value.equals("off");
-    }
-
-    private static List<String> sshCommand() {
-        return List.of(("ssh " + variable("MUSTER_SSH_OPTIONS")).strip().split("\\s+", -1));
-    }
-
-    private static String variable(String name) {
-        return Objects.requireNonNullElse(System.getenv(name), "");
-    }
-
-    /** The launcher may have set a locale for this program, which ssh would pass on to hosts that lack it. */
-    private void restoreLocale(Map<String, String> environment) {
-        environment.compute("LC_ALL", (name, own) -> locale.isEmpty() ? null : locale);
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.hosts;
 
-import dev.muster.host.control.Deployer;
+import dev.muster.host.control.Attribution;
 import dev.muster.hosts.local.PemFiles;
 import dev.muster.hosts.request.HostQuery;
 import dev.muster.hosts.request.ServiceChange;
@@ -10,16 +10,14 @@ import dev.muster.hosts.ssh.Call;
 import dev.muster.planner.Topic;
 import dev.muster.planner.step.Admission;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 
-/** The steps of {@code deploy} and {@code rollback}. The first steps of a plan name the service for the later ones. For one thread. */
+/** The steps of the commands for one service. The first steps of a plan name the service for the later ones. For one thread. */
 final class ReleaseSteps {
     private final StepContext context;
     private final Hosts hosts;
@@ -65,7 +63,7 @@ final class ReleaseSteps {
 
     // ---- preparation ------------------------------------------------------------------------------------------------
 
-    /** Runs on this machine, because a host for services must not see the key of the operator. Returns why it has failed. */
+    /** Returns why the admission has failed. */
     Optional<String> admit(Admission admission, Duration timeout) throws IOException, InterruptedException {
         Optional<String> problem = admit(admission, timeout, List.of());
         return problem.isPresent() || admission.namespace().isEmpty()
@@ -75,25 +73,41 @@ final class ReleaseSteps {
 
     private Optional<String> admit(Admission admission, Duration timeout, List<String> options)
             throws IOException, InterruptedException {
-        String endpoints = Optional.ofNullable(System.getenv("MUSTER_ENDPOINTS"))
-                .filter(own -> !own.isEmpty())
-                .orElse(admission.endpoints());
-        TlsDirectory tls = context.tls();
-        String credential = context.cluster().credential().orElseThrow();
         List<String> words =
                 new ArrayList<>(List.of("access", "admit", admission.service(), "--no-issue", "--no-adopt"));
         words.addAll(options);
         admission.keyspaces().forEach(keyspace -> words.addAll(List.of("--keyspace", keyspace)));
-        words.addAll(List.of(
-                "--endpoints=" + endpoints, "--timeout=" + timeout.toSeconds() + "s", "--cacert=" + tls.authorities()));
-        words.addAll(List.of("--cert=" + tls.certificate(credential), "--key=" + tls.key(credential)));
-        ProcessBuilder command = context.distribution().muster(words);
-        command.environment().keySet().removeAll(Set.of("MUSTER_TOKEN", "MUSTER_TOKEN_FILE"));
-        Process process = command.start();
-        String errors = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8).stripTrailing();
-        return process.waitFor() == 0
-                ? Optional.empty()
-                : Optional.of("at " + endpoints + " (MUSTER_ENDPOINTS can name other addresses): " + errors);
+        words.add("--timeout=" + timeout.toSeconds() + "s");
+        return OperatorCommand.run(context, admission.endpoints(), words).problem();
+    }
+
+    /** Ends the access of the service, on this machine. */
+    void dismiss(String host, String endpoints, List<String> keepers) throws IOException, InterruptedException {
+        List<String> words = new ArrayList<>(List.of("tour", "dismiss-service", service));
+        keepers.forEach(keeper -> words.add("--removed-from=" + keeper));
+        OperatorCommand result = OperatorCommand.run(context, endpoints, words);
+        result.problem()
+                .ifPresentOrElse(
+                        problem -> context.planning().failed(Topic.DISMISSAL, host, List.of(problem)),
+                        () -> context.planning()
+                                .answered(
+                                        Topic.DISMISSAL,
+                                        host,
+                                        List.of(result.output().isEmpty() ? "complete" : "runs " + result.output())));
+    }
+
+    void deleteLocalFiles(List<String> names) throws IOException {
+        for (String name : names) {
+            Files.deleteIfExists(context.tls().file(name));
+        }
+    }
+
+    void confirmDeletion(List<String> targets, String directory) {
+        String data = "the data of " + service + " in " + directory + " on " + String.join(" ", targets);
+        if (!context.terminal().confirms("Delete " + data + "?")) {
+            throw context.terminal()
+                    .refusal(List.of("this would delete " + data + " (expected: --yes to delete it, or --keep-data)"));
+        }
     }
 
     /** Creates an empty file in the directory of certificates. Its name is the note. */
@@ -158,26 +172,67 @@ final class ReleaseSteps {
     // ---- changes ----------------------------------------------------------------------------------------------------
 
     void deploy(String host, String release, String former) {
-        change(Topic.SWITCH, host, new ServiceChange.Deploy(service, release, former, manifest, deployer()));
+        Optional<Secrets> secrets = settings().secrets();
+        String label = settings().label().isEmpty()
+                ? artifact.orElseThrow().label()
+                : settings().label();
+        ServiceChange request = new ServiceChange.Deploy(
+                service,
+                release,
+                former,
+                manifest,
+                secrets.isPresent(),
+                operator().withLabel(label));
+        change(
+                Topic.SWITCH,
+                host,
+                new Call(request, secrets.map(Secrets::asInput).orElse(Call.Input.NONE)));
+    }
+
+    void verify(String host, String release) throws IOException, InterruptedException {
+        Optional<String> problem =
+                settings().verification().orElseThrow().problem(context, service, manifest, host, release);
+        problem.ifPresent(reason -> context.terminal().say("the verification of " + host + " has failed: " + reason));
+        record(Topic.VERIFY, host, problem.isEmpty());
     }
 
     void rollBack(String host, String release, String former) {
-        change(Topic.SWITCH, host, new ServiceChange.RollBack(service, release, former, deployer()));
+        change(Topic.SWITCH, host, Call.of(new ServiceChange.RollBack(service, release, former, operator())));
     }
 
     void takeBack(String host, String former) {
-        change(Topic.RETURN, host, new ServiceChange.ReturnTo(service, former, deployer()));
+        change(
+                Topic.RETURN,
+                host,
+                Call.of(new ServiceChange.ReturnTo(
+                        service, former, settings().secrets().isPresent(), operator())));
     }
 
-    private static String deployer() {
-        return Deployer.of(System.getenv());
+    void restart(String host) {
+        change(Topic.SWITCH, host, Call.of(new ServiceChange.RestartService(service, operator())));
+    }
+
+    void remove(String host, boolean deletesData) {
+        change(Topic.SWITCH, host, Call.of(new ServiceChange.RemoveService(service, user, deletesData, operator())));
+    }
+
+    private ServiceSettings settings() {
+        return context.arguments().service();
+    }
+
+    private static Attribution operator() {
+        return Attribution.of(System.getenv()).withLabel("");
     }
 
     /** Shows the progress on one host, and records the outcome. */
-    private void change(Topic topic, String host, ServiceChange request) {
+    private void change(Topic topic, String host, Call call) {
         requireLock();
         Consumer<String> progress = line -> context.terminal().printError(host + ": " + line);
-        if (hosts.follow(host, request, progress, progress) == 0) {
+        record(topic, host, hosts.follow(host, call, progress, progress) == 0);
+    }
+
+    private void record(Topic topic, String host, boolean hasSucceeded) {
+        if (hasSucceeded) {
             context.planning().answered(topic, host, List.of("complete"));
         } else {
             context.planning().failed(topic, host, List.of());

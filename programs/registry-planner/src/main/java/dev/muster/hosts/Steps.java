@@ -96,6 +96,7 @@ final class Steps {
     private void addMessages() {
         table.on(Message.Say.class, (step, on) -> terminal.say(step.text()));
         table.on(Message.Print.class, (step, on) -> terminal.print(step.line()));
+        table.on(Message.Outcome.class, (step, on) -> terminal.record(step));
         table.on(Message.Fail.class, (step, on) -> {
             throw new Failure(step.code(), step.text());
         });
@@ -117,6 +118,11 @@ final class Steps {
         table.on(Question.AskCheck.class, (step, on) -> releases.checkRollback(on, step.release()));
         table.on(Question.AskDeploy.class, (step, on) -> releases.deploy(on.get(0), step.release(), step.former()));
         table.on(Question.AskRollback.class, (step, on) -> releases.rollBack(on.get(0), step.release(), step.former()));
+        table.on(Question.AskVerify.class, (step, on) -> releases.verify(on.get(0), step.release()));
+        table.on(Question.AskRestart.class, (step, on) -> releases.restart(on.get(0)));
+        table.on(Question.AskRemove.class, (step, on) -> releases.remove(on.get(0), step.deletesData()));
+        table.on(
+                Question.AskDismiss.class, (step, on) -> releases.dismiss(on.get(0), step.endpoints(), step.keepers()));
         table.on(Question.AskReturn.class, (step, on) -> releases.takeBack(on.get(0), step.former()));
     }
 
@@ -250,7 +256,9 @@ final class Steps {
                 (step, on) -> releases.admit(step.admission(), READMISSION_TIMEOUT)
                         .ifPresent(why -> terminal.say("warning: the access of "
                                 + step.admission().service() + " cannot be verified " + why)));
-        table.on(ReleaseStep.NoteService.class, (step, on) -> releases.note(step.name() + ".service"));
+        table.on(ReleaseStep.CreateNote.class, (step, on) -> releases.note(step.file()));
+        table.on(ReleaseStep.DeleteLocalFiles.class, (step, on) -> releases.deleteLocalFiles(step.files()));
+        table.on(ReleaseStep.ConfirmDeletion.class, (step, on) -> releases.confirmDeletion(on, step.directory()));
         table.on(ReleaseStep.PrepareService.class, (step, on) -> releases.prepare(on, step.user()));
         table.on(
                 ReleaseStep.InstallServiceCertificate.class,

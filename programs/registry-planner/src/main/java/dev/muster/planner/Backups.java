@@ -94,8 +94,11 @@ final class Backups {
         if (!places.isEmpty()) {
             plan.done("regular backups are in " + String.join(" and ", places)
                     + ", where no service can read them. Keep a copy"
-                    + " outside of these hosts: fetch them daily as root, as with \"rsync -a " + places.get(0)
-                    + "/ backups\", or add"
+                    + " outside of these hosts: fetch the newest one daily with \"hosts.sh backup FILE "
+                    + PlanBuilder.names(hosts.stream()
+                            .filter(host -> chosen.contains(host) || saves(host))
+                            .toList())
+                    + "\", or add"
                     + " \"--then PROGRAM\" to their manifest in /etc/muster/keeper");
         }
     }

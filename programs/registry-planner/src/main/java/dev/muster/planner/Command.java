@@ -20,7 +20,10 @@ enum Command {
     /** {@code renew --drop-old}. */
     DROP_OLD,
     DEPLOY,
-    ROLLBACK;
+    ROLLBACK,
+    /** {@code muster restart}. */
+    RESTART_SERVICE,
+    UNDEPLOY;
 
     /** Returns its name in facts and messages. */
     String word() {
@@ -28,8 +31,8 @@ enum Command {
     }
 
     /** Whether it concerns one service, and not the cluster. */
-    boolean changesRelease() {
-        return this == DEPLOY || this == ROLLBACK;
+    boolean concernsService() {
+        return this == DEPLOY || this == ROLLBACK || this == RESTART_SERVICE || this == UNDEPLOY;
     }
 
     boolean renews() {

@@ -108,6 +108,23 @@ record Folder(
                 .toList();
     }
 
+    /** Returns the names of the notes about deployments to a host. */
+    List<String> notesAbout(String host) {
+        return files.stream()
+                .filter(file -> file.endsWith("@" + host + ".deployed"))
+                .toList();
+    }
+
+    /** Whether a deployment with this directory has given secrets to the service. */
+    boolean hasNotedSecrets(String service) {
+        return files.contains(secretsNote(service));
+    }
+
+    /** Returns the name of an empty file. The secrets themselves are only on the hosts. */
+    static String secretsNote(String service) {
+        return service + ".has-secrets";
+    }
+
     boolean canIssue() {
         return files.contains("ca" + KEY);
     }

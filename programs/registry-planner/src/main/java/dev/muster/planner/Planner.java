@@ -6,6 +6,7 @@ import dev.muster.planner.step.Declaration;
 import dev.muster.planner.step.HostStep;
 import dev.muster.planner.step.InstallationStep;
 import dev.muster.planner.step.NodeStep;
+import dev.muster.planner.step.ReleaseStep;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -57,8 +58,13 @@ final class Planner {
         try {
             if (input.request().command() == Command.STATUS) {
                 Status.report(input, plan);
-            } else if (input.request().command().changesRelease()) {
-                new ReleasePlanner(input, plan).run();
+            } else if (input.request().command().concernsService()) {
+                List<ServiceState> hosts = new ServiceSurvey(input, plan).lockAndAsk();
+                switch (input.request().command()) {
+                    case RESTART_SERVICE -> new ServiceRestart(input.request(), plan).run(hosts);
+                    case UNDEPLOY -> new Undeployment(input, plan).run(hosts);
+                    default -> new ReleasePlanner(input, plan).run(hosts);
+                }
             } else {
                 new Planner(withRoleOfLostHost(input), plan).run();
             }
@@ -124,9 +130,13 @@ final class Planner {
                 layout.installRelease();
                 renewal.dropAuthority();
             }
-            case STATUS, DEPLOY, ROLLBACK ->
+            case STATUS, DEPLOY, ROLLBACK, RESTART_SERVICE, UNDEPLOY ->
                 throw new IllegalStateException(request.command() + " needs no validation of the cluster");
         }
+        request.lost()
+                .map(lost -> input.folder().notesAbout(Host.nameOf(lost)))
+                .filter(notes -> !notes.isEmpty())
+                .ifPresent(notes -> plan.add(new ReleaseStep.DeleteLocalFiles(notes)));
         List<String> leftOut = Stream.of(
                         cluster.survey().absent(), layout.services().leftOut())
                 .flatMap(hosts -> hosts.keySet().stream())

@@ -1,21 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.planner;
 
-import dev.muster.config.system.UnitNames;
+import static dev.muster.planner.ServiceState.hostsOf;
+
 import dev.muster.planner.step.Declaration;
+import dev.muster.planner.step.Message;
+import dev.muster.planner.step.Message.Effect;
 import dev.muster.planner.step.Question;
 import dev.muster.planner.step.ReleaseStep;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/**
- * Plans {@code deploy} and {@code rollback}. Both take the lock of the service before they read its state, and check all hosts before
- * they change the unit of one. They need no host of a node. For one plan.
- */
+/** Plans {@code deploy} and {@code rollback}. Both check all hosts before they change the unit of one. For one plan. */
 final class ReleasePlanner {
     /** The exit code of a command that has failed, and has taken its changes back. */
     static final int FAILED = 1;
@@ -26,79 +25,22 @@ final class ReleasePlanner {
     private final Input input;
     private final Request request;
     private final Service service;
+    private final ServiceSecrets secrets;
     private final PlanBuilder plan;
 
     ReleasePlanner(Input input, PlanBuilder plan) {
         this.input = input;
         this.request = input.request();
         this.service = request.service();
+        this.secrets = new ServiceSecrets(request, input.folder());
         this.plan = plan;
     }
 
-    void run() {
-        service.validate(plan);
-        List<Host> keepers = keepers();
-        plan.stopAtProblems();
-
-        plan.add(new Declaration.Service(service.name(), service.user()));
-        plan.on(keepers.subList(0, 1), new ReleaseStep.Lock(UnitNames.deploymentLock(service.name())));
-        Map<String, Facts> answers = request.command() == Command.DEPLOY
-                ? ask(Topic.RELEASES, new Question.AskReleases(service.release(), service.checksum()))
-                : ask(Topic.RELEASES, new Question.AskReleases("", ""));
-        List<ServiceState> hosts = states(keepers, answers);
-        keepers.stream()
-                .filter(host -> hosts.stream().noneMatch(state -> state.host().equals(host)))
-                .forEach(host -> plan.problem(host + ": its releases are unknown: " + reason(host, answers)));
-        hosts.forEach(this::refuseForeignParts);
-        plan.stopAtProblems();
-
+    void run(List<ServiceState> hosts) {
         if (request.command() == Command.DEPLOY) {
             deploy(hosts);
         } else {
             rollBack(hosts);
-        }
-    }
-
-    /**
-     * Returns the hosts with a usable keeper, and reports a problem for each other one. All have to answer, because a skipped host would
-     * keep another release.
-     */
-    private List<Host> keepers() {
-        List<Host> hosts = new ArrayList<>();
-        for (String destination : request.hosts()) {
-            Facts facts = input.about(Topic.SURVEY).getOrDefault(destination, Facts.NONE);
-            Host host = new Host(destination, facts);
-            if (!ServiceState.isComplete(facts)) {
-                plan.problem(host + " " + Survey.failure(destination, facts));
-            } else if (!host.isSeparate()) {
-                plan.problem(host + " has no keeper with separate users (expected: a host of \"hosts.sh setup\" or"
-                        + " \"hosts.sh add --services\")");
-            } else if (!host.hasKeeper()) {
-                plan.problem(host + ": its keeper does not run; \"hosts.sh up\" starts it");
-            } else if (!hosts.isEmpty() && !sharesAuthority(hosts.get(0), host)) {
-                plan.problem(host + " trusts another CA than " + hosts.get(0) + " (expected: hosts of one cluster)");
-            } else {
-                hosts.add(host);
-            }
-        }
-        return hosts;
-    }
-
-    private static boolean sharesAuthority(Host one, Host other) {
-        return one.authorities().equals(other.authorities())
-                || !Collections.disjoint(one.authorities(), other.authorities());
-    }
-
-    private void refuseForeignParts(ServiceState host) {
-        if (host.facts().text("account").equals("foreign")) {
-            plan.problem(host.host() + " has a user or group " + service.user() + " that hosts.sh has not created for "
-                    + service.name() + " (expected: none); give the manifest another name");
-        }
-        if (host.facts().text("manifest").equals("foreign")
-                || !host.inForce().stream().allMatch(Service.RELEASE.asMatchPredicate())) {
-            plan.problem(host.host() + " has a unit " + service.name()
-                    + " that hosts.sh has not deployed (expected: none); give the manifest another name, or delete"
-                    + " /etc/muster/keeper/" + service.name() + ".yaml there and run \"muster keeper apply --prune\"");
         }
     }
 
@@ -107,10 +49,19 @@ final class ReleasePlanner {
         List<ServiceState> needy =
                 hosts.stream().filter(host -> !host.facts().has("intact")).toList();
         List<ServiceState> due = hosts.stream()
-                .filter(host -> needy.contains(host) || !host.serves(release))
+                .filter(host -> needy.contains(host) || !host.serves(release) || !secrets.areOn(host))
                 .toList();
         ServiceCredentials credentials = new ServiceCredentials(service, input.folder(), hosts);
         credentials.validate(plan);
+        secrets.validate(hosts, plan);
+        if (request.serviceOptions().verifies()) {
+            due.stream()
+                    .filter(ServiceState::isStopped)
+                    .forEach(
+                            host -> plan.problem(
+                                    service.name() + " is stopped on " + host.host()
+                                            + ", so --verify cannot check it there (expected: a unit that may run); start it, or leave that host out"));
+        }
         needy.forEach(this::requireSpace);
         plan.stopAtProblems();
 
@@ -167,6 +118,8 @@ final class ReleasePlanner {
     private void change(List<ServiceState> before, List<ServiceState> due, String target) {
         Optional<ServiceState> failed = new Switchover(request, before, target, plan).run(due);
         if (request.dryRun()) {
+            before.forEach(host -> plan.add(new Message.Outcome(
+                    host.host().destination(), due.contains(host) ? Effect.CHANGED : Effect.UNCHANGED, target)));
             plan.print(
                     due.isEmpty()
                             ? "all hosts have release " + target + " already"
@@ -174,7 +127,7 @@ final class ReleasePlanner {
             return;
         }
         Map<String, Facts> answers = ask(Topic.RESULT, new Question.AskResult());
-        List<ServiceState> after = states(hostsOf(before), answers);
+        List<ServiceState> after = ServiceState.ofAnswers(hostsOf(before), answers);
         List<String> found = new ArrayList<>();
         boolean isAstray = after.size() < before.size();
         for (ServiceState host : before) {
@@ -183,10 +136,15 @@ final class ReleasePlanner {
                     .findFirst();
             if (now.isEmpty()) {
                 found.add(host.host() + " does not answer: " + reason(host.host(), answers));
+                plan.add(new Message.Outcome(host.host().destination(), Effect.UNKNOWN, ""));
             } else {
+                boolean hasChanged = !now.get().inForce().equals(host.inForce())
+                        || !now.get().secrets().equals(host.secrets())
+                        || (failed.isEmpty() && due.contains(host));
+                plan.add(now.get().outcome(hasChanged ? Effect.CHANGED : Effect.UNCHANGED));
                 isAstray |= failed.isPresent()
                         ? !hasReturned(host, now.get(), target)
-                        : !now.get().has(target);
+                        : !now.get().has(target) || !secrets.areOn(now.get());
                 found.add(now.get().describe());
             }
         }
@@ -201,7 +159,11 @@ final class ReleasePlanner {
                     outcome + ": " + String.join("; ", found)
                             + ". When the cause is removed, run this command again"
                             + (request.command() == Command.DEPLOY
-                                    ? ", or take it back with \"hosts.sh rollback\""
+                                            && before.stream()
+                                                    .anyMatch(host ->
+                                                            !host.former(target).equals(target))
+                                    ? ", or take it back with \""
+                                            + request.serviceOptions().program() + " rollback\""
                                     : ""));
         }
         for (ServiceState host : before) {
@@ -222,6 +184,7 @@ final class ReleasePlanner {
         if (failed.isPresent()) {
             throw plan.fail(FAILED, outcome + "; " + describe(after));
         }
+        secrets.finish(after, plan);
         after.stream()
                 .filter(ServiceState::isStopped)
                 .forEach(host -> plan.say(service.name() + " stays stopped on " + host.host() + " until \"muster keeper"
@@ -249,20 +212,8 @@ final class ReleasePlanner {
         return plan.ask(topic, request.hosts(), question);
     }
 
-    /** Returns the state of the service on each host that gave a complete answer. */
-    private static List<ServiceState> states(List<Host> hosts, Map<String, Facts> answers) {
-        return hosts.stream()
-                .map(host -> new ServiceState(host, answers.getOrDefault(host.destination(), Facts.NONE)))
-                .filter(state -> ServiceState.isComplete(state.facts()))
-                .toList();
-    }
-
     private static String reason(Host host, Map<String, Facts> answers) {
         return Survey.reason(host.destination(), answers.getOrDefault(host.destination(), Facts.NONE));
-    }
-
-    private static List<Host> hostsOf(List<ServiceState> states) {
-        return states.stream().map(ServiceState::host).toList();
     }
 
     private static String describeEarlier(ServiceState host) {

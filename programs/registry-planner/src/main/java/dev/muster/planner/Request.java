@@ -21,7 +21,8 @@ import java.util.stream.Stream;
  * @param release the name of the distribution, such as {@code muster-0.4.0}
  * @param build the checksum of the distribution
  * @param surveySeconds the time within which the hosts have read their clocks
- * @param service that of {@code deploy} and {@code rollback}, whose hosts need not have a node
+ * @param service that of a command for one service, whose hosts need not have a node
+ * @param serviceOptions the options of such a command
  */
 record Request(
         Command command,
@@ -40,7 +41,8 @@ record Request(
         String release,
         String build,
         long surveySeconds,
-        Service service) {
+        Service service,
+        ServiceOptions serviceOptions) {
 
     static Request of(Facts facts) {
         Command command =
@@ -62,7 +64,8 @@ record Request(
                 facts.text("release"),
                 facts.text("build"),
                 facts.find("seconds").map(Long::parseLong).orElse(0L),
-                Service.of(facts));
+                Service.of(facts),
+                ServiceOptions.of(facts));
     }
 
     /** Returns this removal or replacement as one of a host for services. */
@@ -84,7 +87,8 @@ record Request(
                 release,
                 build,
                 surveySeconds,
-                service);
+                service,
+                serviceOptions);
     }
 
     /** Returns the hosts that have a node before the command. */

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * What the command line of {@code deploy} or {@code rollback} says about a service. Immutable.
+ * What a command line says about a service. Immutable.
  *
  * @param manifest the text of the operator's file
  * @param file the name of the artifact; empty for a directory
@@ -137,12 +137,13 @@ record Service(
     }
 
     /**
-     * Returns the manifest without the local working directory, which means nothing on a host, and with the actual name of the jar,
+     * Returns the manifest without its hosts and the local working directory, which mean nothing on a host, and with the actual name of the jar,
      * because build tools put the version into that name.
      */
     private YamlDocument portableManifest() {
         return FileProblem.unchecked(() -> {
-            YamlDocument document = YamlDocument.parse(manifest).with("folder", "");
+            YamlDocument document =
+                    YamlDocument.parse(manifest).with("folder", "").with("hosts", "");
             for (Jar jar : jars(document)) {
                 if (isVersionOf(jar)) {
                     document = document.withValue(jar.key(), jar.index(), file);

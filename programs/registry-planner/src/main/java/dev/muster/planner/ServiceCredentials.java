@@ -88,7 +88,7 @@ final class ServiceCredentials {
             plan.add(admits ? new ReleaseStep.AdmitService(admission) : new ReleaseStep.ReadmitService(admission));
         }
         if (!needy.isEmpty() && !folder.hasCertificate(service.name())) {
-            plan.add(new ReleaseStep.NoteService(service.name()));
+            plan.add(new ReleaseStep.CreateNote(service.name() + ".service"));
             plan.add(new CertificateStep.Issue(List.of(service.name())));
         }
     }

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.planner;
 
+import dev.muster.planner.step.Message;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -62,6 +64,33 @@ record ServiceState(Host host, Facts facts) {
         return releases("current"::equals).contains(release)
                 && facts.text("manifest").equals(release)
                 && !facts.has("outdated");
+    }
+
+    /** Returns the digest of the secrets that apply on this host; empty if it has none. */
+    String secrets() {
+        return facts.text("secrets");
+    }
+
+    /** Whether the home directory of the service has any file. */
+    boolean hasData() {
+        return facts.has("data");
+    }
+
+    /** Returns the step that tells what the command has done on this host. */
+    Message.Outcome outcome(Message.Effect effect) {
+        return new Message.Outcome(host.destination(), effect, String.join(" ", inForce()));
+    }
+
+    static List<Host> hostsOf(List<ServiceState> states) {
+        return states.stream().map(ServiceState::host).toList();
+    }
+
+    /** Returns the state of the service on each host that gave a complete answer. */
+    static List<ServiceState> ofAnswers(List<Host> hosts, Map<String, Facts> answers) {
+        return hosts.stream()
+                .map(host -> new ServiceState(host, answers.getOrDefault(host.destination(), Facts.NONE)))
+                .filter(state -> isComplete(state.facts()))
+                .toList();
     }
 
     boolean isStopped() {

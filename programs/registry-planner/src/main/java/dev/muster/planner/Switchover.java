@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Activates one release, host by host. At the first failure, all hosts that the command has changed return to their former release,
+ * Activates one release, host by host. At the first failure, all hosts that the command has changed return to their former release and secrets,
  * including those changed by an interrupted run of it. For one plan.
  */
 final class Switchover {
@@ -26,23 +26,49 @@ final class Switchover {
 
     /** Switches these hosts in turn. Returns the host that has failed, if any. */
     Optional<ServiceState> run(List<ServiceState> due) {
-        for (ServiceState host : due) {
-            String former = host.former(target);
-            if (request.dryRun()) {
-                plan.print("change " + host.host() + " from release " + former + " to " + target);
-                continue;
+        // An interrupted run may have ended between the change of a host and its verification.
+        for (ServiceState host : hosts) {
+            if (!due.contains(host) && wasChangedBefore(host) && !passes(host)) {
+                takeBack(host, List.of());
+                return Optional.of(host);
             }
-            plan.say(host.host() + " gets release " + target + " (" + (due.indexOf(host) + 1) + " of " + due.size()
-                    + ")");
-            Question change = request.command() == Command.DEPLOY
-                    ? new Question.AskDeploy(target, former)
-                    : new Question.AskRollback(target, former);
-            if (!ServiceState.isComplete(plan.askOne(Topic.SWITCH, host.host(), change))) {
+        }
+        for (ServiceState host : due) {
+            if (!switches(host, (due.indexOf(host) + 1) + " of " + due.size()) || !passes(host)) {
                 takeBack(host, due.subList(0, due.indexOf(host) + 1));
                 return Optional.of(host);
             }
         }
         return Optional.empty();
+    }
+
+    private boolean switches(ServiceState host, String position) {
+        String former = host.former(target);
+        String secrets = hasNewSecrets(host) ? " with new secrets" : "";
+        if (request.dryRun()) {
+            plan.print("change " + host.host() + " from release " + former + " to " + target + secrets);
+            return true;
+        }
+        plan.say(host.host() + " gets release " + target + secrets + " (" + position + ")");
+        Question change = request.command() == Command.DEPLOY
+                ? new Question.AskDeploy(target, former)
+                : new Question.AskRollback(target, former);
+        return ServiceState.isComplete(plan.askOne(Topic.SWITCH, host.host(), change));
+    }
+
+    private boolean hasNewSecrets(ServiceState host) {
+        return !request.serviceOptions().secrets().orElse(host.secrets()).equals(host.secrets());
+    }
+
+    private boolean passes(ServiceState host) {
+        if (!request.serviceOptions().verifies()) {
+            return true;
+        }
+        if (request.dryRun()) {
+            plan.print("run the command of --verify for " + host.host());
+            return true;
+        }
+        return ServiceState.isComplete(plan.askOne(Topic.VERIFY, host.host(), new Question.AskVerify(target)));
     }
 
     /**
@@ -57,11 +83,14 @@ final class Switchover {
         changed.add(0, failed);
         for (ServiceState host : changed) {
             String former = host.former(target);
-            if (!former.equals(target)) {
+            if (!former.equals(target) || request.serviceOptions().secrets().isPresent()) {
                 plan.say(
                         former.equals(ServiceState.NONE)
                                 ? "trying to remove the unit from " + host.host() + ", which had no release"
-                                : "trying to return " + host.host() + " to release " + former);
+                                : "trying to return " + host.host() + " to release " + former
+                                        + (request.serviceOptions().secrets().isPresent()
+                                                ? " with its former secrets"
+                                                : ""));
                 var unused = plan.askOne(Topic.RETURN, host.host(), new Question.AskReturn(former));
             }
         }

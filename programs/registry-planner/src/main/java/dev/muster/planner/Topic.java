@@ -27,8 +27,12 @@ public enum Topic {
     RESULT,
     /** Whether a host can return to the target of a rollback. */
     CHECK,
-    /** Whether a host has changed to the new release. */
+    /** Whether a host has changed to the new release, or has restarted or removed the service. */
     SWITCH,
     /** Whether a host has returned to its former release. */
-    RETURN
+    RETURN,
+    /** Whether the command of {@code --verify} has passed for a host. */
+    VERIFY,
+    /** Whether the access of a removed service has ended. */
+    DISMISSAL
 }

@@ -26,6 +26,18 @@ final class DeployedService {
     final Set<String> keyspaces = new TreeSet<>();
 
     boolean hasUser;
+    boolean hasData;
+    int restarts;
+
+    /** Whether the command of {@code --verify} rejects a release on this host, and the releases that it has seen. */
+    final Set<String> rejected = new HashSet<>();
+
+    final List<String> verified = new ArrayList<>();
+
+    /** The digest of the secrets of the last completed command, and that of the secrets with which the unit has become ready since. */
+    String secrets = "";
+
+    Optional<String> accepted = Optional.empty();
     /** The number of renewals that its certificate has had. */
     Optional<Integer> certificate = Optional.empty();
 
@@ -49,6 +61,9 @@ final class DeployedService {
         keyspaces.forEach(keyspace -> facts.add("keyspaces " + keyspace));
         certificate.ifPresent(renewal -> facts.add("certificate"));
         release.stream().limit(1).filter(kept::contains).forEach(id -> facts.add("intact"));
+        facts.add("secrets " + accepted.orElse(secrets));
+        facts.add(hasUser ? "installed" : "");
+        facts.add(hasData ? "data" : "");
         facts.addAll(claims);
         facts.addAll(COMPLETE);
         return facts;
@@ -92,8 +107,50 @@ final class DeployedService {
         return COMPLETE;
     }
 
+    /** Secrets count as failing if their digest is among {@link #failing}. */
+    List<String> deploy(String release, Optional<String> given) {
+        if (!given.equals(accepted)) {
+            settle();
+        }
+        if (given.filter(failing::contains).isPresent()) {
+            return List.of("error");
+        }
+        List<String> answer = change(Command.DEPLOY, release);
+        accepted = given.filter(digest -> answer.equals(COMPLETE));
+        return answer;
+    }
+
+    void settle() {
+        secrets = accepted.orElse(secrets);
+        accepted = Optional.empty();
+    }
+
+    List<String> verify(String release) {
+        assertThat(running).isEqualTo(release);
+        verified.add(release);
+        return rejected.contains(release) ? List.of("error") : COMPLETE;
+    }
+
+    List<String> restart() {
+        restarts++;
+        return failing.contains(running) ? List.of("error") : COMPLETE;
+    }
+
+    List<String> remove(boolean deletesData) {
+        var unused = change(Command.ROLLBACK, ServiceState.NONE);
+        kept.clear();
+        certificate = Optional.empty();
+        accepted = Optional.empty();
+        secrets = "";
+        pending = "";
+        hasData &= !deletesData;
+        hasUser &= !deletesData;
+        return COMPLETE;
+    }
+
     void finish(ReleaseStep.FinishRelease step) {
         List<String> surplus = step.surplus();
+        settle();
         shared = step.shared();
         assertThat(surplus).doesNotContain(running, manifest);
         pending = "";

@@ -450,6 +450,8 @@ final class ReleasesTest {
                 .isEqualTo(service.release())
                 .isNotEqualTo(
                         service("orders", "argv: [/bin/x]\nstart: 4m", "1").release());
+        Service withHosts = service("orders", "hosts: [delta]\nargv: [/bin/x]\nstart: 3m", "1");
+        assertThat(withHosts.installedManifest()).isEqualTo(service.installedManifest());
         String withUser = Base64.getEncoder().encodeToString("user: ro".getBytes(StandardCharsets.UTF_8));
         assertThat(site.refuses(deploy(1) + " --manifest=" + withUser.replace("=", "")))
                 .contains("has the key user");

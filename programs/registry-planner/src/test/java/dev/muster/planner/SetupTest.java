@@ -30,7 +30,7 @@ final class SetupTest {
         assertThat(site.installed()).hasSize(3).allMatch(host -> host.guarded);
         assertThat(site.host("epsilon").endpoints).isEqualTo("alpha:7440,beta:7440,gamma:7440");
         assertThat(text)
-                .contains("alpha:/var/backups/muster and beta:/var/backups/muster", "rsync")
+                .contains("alpha:/var/backups/muster and beta:/var/backups/muster", "hosts.sh backup FILE alpha beta")
                 .doesNotContain("replace the CA");
     }
 

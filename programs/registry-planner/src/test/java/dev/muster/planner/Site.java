@@ -311,7 +311,7 @@ final class Site {
             List<Machine> hosts = step.hosts().stream().map(Site.this::host).toList();
             done.add(action + " " + (String.join(",", step.hosts()) + " " + String.join(" ", words)).strip());
             if (!Set.of("ask_lost", "ask_services").contains(action)
-                    && !(step.action() instanceof Question && request.command().changesRelease())
+                    && !(step.action() instanceof Question && request.command().concernsService())
                     && hosts.stream().anyMatch(host -> !host.error.isEmpty())) {
                 throw new AssertionError("a step for a host that does not answer: " + step);
             }
@@ -409,7 +409,14 @@ final class Site {
                 case "ask_releases" -> askService(Topic.RELEASES, hosts, service -> service.survey(words));
                 case "ask_result" -> askService(Topic.RESULT, hosts, service -> service.survey(words));
                 case "ask_check" -> askService(Topic.CHECK, hosts, service -> service.check(words.get(0)));
-                case "note_service" -> change(() -> keys.files.add(words.get(0) + ".service"));
+                case "create_note" -> change(() -> keys.files.add(words.get(0)));
+                case "delete_local_files" -> words.forEach(file -> change(() -> keys.files.remove(file)));
+                case "confirm_deletion" -> throw new Exit(PlanBuilder.REFUSED);
+                case "ask_verify" -> changeUnit(Topic.VERIFY, hosts, service -> service.verify(words.get(0)));
+                case "ask_restart" -> changeUnit(Topic.SWITCH, hosts, DeployedService::restart);
+                case "ask_remove" ->
+                    changeUnit(Topic.SWITCH, hosts, service -> service.remove(Boolean.parseBoolean(words.get(0))));
+                case "ask_dismiss" -> change(() -> answer(Topic.DISMISSAL, hosts.get(0).name, dismiss()));
                 case "admit_service", "readmit_service" -> change(() -> admitted.addAll(words));
                 case "prepare_service" -> changeService(hosts, service -> service.hasUser = true);
                 case "install_service_certificate" ->
@@ -425,13 +432,18 @@ final class Site {
                 case "ask_deploy", "ask_rollback" -> {
                     String note = request.command().word() + " " + String.join(" ", words);
                     changeService(hosts, service -> service.pending = note);
-                    changeUnit(Topic.SWITCH, hosts, service -> service.change(request.command(), words.get(0)));
+                    changeUnit(Topic.SWITCH, hosts, service -> switchTo(service, words.get(0)));
                 }
                 case "ask_return" ->
-                    changeUnit(Topic.RETURN, hosts, service -> service.change(Command.ROLLBACK, words.get(0)));
+                    changeUnit(Topic.RETURN, hosts, service -> {
+                        service.accepted = service.accepted.filter(
+                                digest -> request.serviceOptions().secrets().isEmpty());
+                        return service.change(Command.ROLLBACK, words.get(0));
+                    });
                 case "finish_release" ->
                     changeService(hosts, service -> service.finish((ReleaseStep.FinishRelease) step.action()));
                 case "credential",
+                        "outcome",
                         "service",
                         "manifest",
                         "check_manifest",
@@ -449,6 +461,26 @@ final class Site {
                         "await_certificates" -> {}
                 default -> throw new AssertionError("no simulation of " + step);
             }
+        }
+
+        private List<String> switchTo(DeployedService service, String release) {
+            if (request.command() == Command.DEPLOY) {
+                return service.deploy(release, request.serviceOptions().secrets());
+            }
+            service.settle();
+            return service.change(Command.ROLLBACK, release);
+        }
+
+        private Facts dismiss() {
+            String name = request.service().name();
+            List<String> others = machines.values().stream()
+                    .filter(host -> !host.service(name).running.equals(ServiceState.NONE))
+                    .map(host -> "runs " + host.name)
+                    .toList();
+            if (others.isEmpty()) {
+                admitted.remove(name);
+            }
+            return new Facts(others.isEmpty() ? List.of("complete") : others);
         }
 
         private Facts keyspaceNotes(String host) {

@@ -77,4 +77,9 @@ final class FieldWriter {
     JsonObject toJson() {
         return json;
     }
+
+    /** Omits an empty text. */
+    FieldWriter textIfAny(Field field, String value) {
+        return value.isEmpty() ? this : text(field, value);
+    }
 }

@@ -32,15 +32,23 @@ public record ReleaseList(List<Entry> releases, Optional<String> previous) imple
      * @param atMillis its time in epoch milliseconds
      * @param version the version in its manifest; empty if there is none
      * @param cause why it has failed; otherwise empty
+     * @param attribution who has deployed it, and its label; keepers up to 0.7.0 omit it
      */
-    public record Entry(String release, String state, Optional<Long> atMillis, String version, String cause) {
+    public record Entry(
+            String release,
+            String state,
+            Optional<Long> atMillis,
+            String version,
+            String cause,
+            Attribution attribution) {
         static Entry read(AnswerFields in) {
             return new Entry(
                     in.text(Field.RELEASE),
                     in.text(Field.STATE),
                     in.number(Field.AT_MILLIS),
                     in.text(Field.VERSION),
-                    in.text(Field.CAUSE));
+                    in.text(Field.CAUSE),
+                    new Attribution(in.text(Field.BY), in.text(Field.LABEL)));
         }
 
         JsonObject toJson() {
@@ -50,6 +58,8 @@ public record ReleaseList(List<Entry> releases, Optional<String> previous) imple
                     .number(Field.AT_MILLIS, atMillis)
                     .text(Field.VERSION, version)
                     .text(Field.CAUSE, cause)
+                    .textIfAny(Field.BY, attribution.by())
+                    .textIfAny(Field.LABEL, attribution.label())
                     .toJson();
         }
     }

@@ -90,35 +90,31 @@ public sealed interface Request<A extends Answer> {
      *
      * @param dryRun only plans the changes
      * @param force stops old processes even if the registry or a proxy does not confirm the switch
-     * @param by who asks for the rollout, as the client says; empty if unknown. Keepers up to 0.7.0 ignore it
+     * @param attribution who asks for the rollout, as the client says. Keepers up to 0.7.0 ignore it
      */
-    record RolloutOptions(boolean dryRun, boolean force, String by) {
-        private static final int MAX_NAME_CHARS = 64;
-
-        /** Shortens the name, and replaces its control characters. */
-        public RolloutOptions {
-            by = by.codePoints()
-                    .limit(MAX_NAME_CHARS)
-                    .map(each -> Character.isISOControl(each) ? '?' : each)
-                    .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
-                    .toString();
+    record RolloutOptions(boolean dryRun, boolean force, Attribution attribution) {
+        public RolloutOptions(boolean dryRun, boolean force) {
+            this(dryRun, force, Attribution.NONE);
         }
 
-        public RolloutOptions(boolean dryRun, boolean force) {
-            this(dryRun, force, "");
+        public RolloutOptions withLabel(String label) {
+            return new RolloutOptions(dryRun, force, attribution.withLabel(label));
         }
 
         static RolloutOptions read(RequestFields in) {
             return new RolloutOptions(
                     in.flag(Field.DRY_RUN),
                     in.flag(Field.FORCE),
-                    in.optionalText(Field.BY).orElse(""));
+                    new Attribution(
+                            in.optionalText(Field.BY).orElse(""),
+                            in.optionalText(Field.LABEL).orElse("")));
         }
 
         FieldWriter addTo(FieldWriter out) {
             return out.flag(Field.DRY_RUN, dryRun)
                     .flag(Field.FORCE, force)
-                    .text(Field.BY, Optional.of(by).filter(name -> !name.isEmpty()));
+                    .textIfAny(Field.BY, attribution.by())
+                    .textIfAny(Field.LABEL, attribution.label());
         }
     }
 

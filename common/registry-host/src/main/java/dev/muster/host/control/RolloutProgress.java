@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param logHint tells the operator how to see the whole log
  * @param warnings problems of units that do not make the rollout fail
  * @param probing whether the first probe of a unit without a process is pending, so that further warnings may follow; keepers before 0.7.0 omit it
+ * @param listening the ports at which the new process listens while it is not ready, as a sentence; otherwise empty
  */
 public record RolloutProgress(
         RolloutState state,
@@ -23,13 +24,18 @@ public record RolloutProgress(
         List<String> log,
         Optional<String> logHint,
         List<String> warnings,
-        Optional<Boolean> probing)
+        Optional<Boolean> probing,
+        String listening)
         implements Answer {
     /** Returns the same progress with further warnings. */
     public RolloutProgress plusWarnings(List<String> further) {
         List<String> all = new ArrayList<>(warnings);
         all.addAll(further);
-        return new RolloutProgress(state, lines, failure, log, logHint, List.copyOf(all), probing);
+        return new RolloutProgress(state, lines, failure, log, logHint, List.copyOf(all), probing, listening);
+    }
+
+    public RolloutProgress withListening(String sentence) {
+        return new RolloutProgress(state, lines, failure, log, logHint, warnings, probing, sentence);
     }
 
     static RolloutProgress read(AnswerFields in) {
@@ -40,7 +46,8 @@ public record RolloutProgress(
                 in.texts(Field.LOG),
                 in.optionalText(Field.LOG_HINT),
                 in.texts(Field.WARNINGS),
-                in.flag(Field.PROBING));
+                in.flag(Field.PROBING),
+                in.text(Field.LISTENING));
     }
 
     @Override
@@ -53,6 +60,7 @@ public record RolloutProgress(
                 .text(Field.LOG_HINT, logHint)
                 .texts(Field.WARNINGS, warnings)
                 .flag(Field.PROBING, probing)
+                .textIfAny(Field.LISTENING, listening)
                 .toJson();
     }
 }

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * @param adopts whether a principal that lacks the role may get it, and whether revoked access may be restored
  */
 record ServiceAccess(String name, List<AccessRule> rules, boolean adopts) {
-    private static final String ROLE_PREFIX = "service.";
+    static final String ROLE_PREFIX = "service.";
     private static final int MAX_NAME = 63 - ROLE_PREFIX.length();
     /** The principal names reserved for Muster, including those that {@code hosts.sh} may need for a host added later. */
     private static final Pattern OF_MUSTER = Pattern.compile("operator|anonymous|(keeper|backup)(\\..*)?");

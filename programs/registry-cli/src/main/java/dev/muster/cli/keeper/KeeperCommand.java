@@ -5,6 +5,7 @@ import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.manifest.Programs;
+import dev.muster.cli.manifest.Protocol;
 import dev.muster.cli.output.Format;
 import dev.muster.cli.output.IncidentView;
 import dev.muster.cli.output.Output;
@@ -13,7 +14,7 @@ import dev.muster.cli.output.TerminalText;
 import dev.muster.cli.output.UnitView;
 import dev.muster.cli.process.ExternalProgram;
 import dev.muster.config.FileProblem;
-import dev.muster.host.control.Deployer;
+import dev.muster.host.control.Attribution;
 import dev.muster.host.control.IncidentList;
 import dev.muster.host.control.Outcome;
 import dev.muster.host.control.ReleaseList;
@@ -75,12 +76,12 @@ public final class KeeperCommand {
 
     @Command(
             name = "init",
-            header = "Prints a manifest for a jar, a directory for Node.js, or a command.",
+            header = "Prints a manifest for a jar, a directory for Node.js or Quarkus, or a command.",
             description = {
-                "Recognizes Spring Boot and Actuator without running the jar. Any other program gets its port in the "
+                "Recognizes Spring Boot, Actuator, their gRPC servers and Quarkus without running the jar. Any other program gets its port in the "
                         + "variable PORT, and for '$PORT' in an argument. A command runs in the current directory. "
                         + "Needs no keeper.",
-                "Example: muster keeper init orders.jar > orders.yaml",
+                "Example: muster keeper init orders.jar --hosts delta,epsilon > orders.yaml",
                 "Example: muster keeper init --name reports -- gunicorn --bind '0.0.0.0:$PORT' app:app"
             })
     int init(
@@ -90,6 +91,20 @@ public final class KeeperCommand {
                             description = "The name of the service. Default: that of the application or its file")
                     @Nullable
                     String name,
+            @Option(
+                            names = "--hosts",
+                            split = ",",
+                            paramLabel = "HOST",
+                            description = "The destinations for ssh to which 'muster deploy' brings the service.")
+                    @Nullable
+                    List<String> hosts,
+            @Option(
+                            names = "--protocol",
+                            paramLabel = "PROTOCOL",
+                            description =
+                                    "What the program serves: http, grpc, or none for a program without a port. Default: what the jar shows, or else http")
+                    @Nullable
+                    Protocol protocol,
             @Parameters(
                             arity = "1..*",
                             paramLabel = "PROGRAM",
@@ -100,7 +115,12 @@ public final class KeeperCommand {
                 context.environment().getOrDefault("PATH", ""),
                 warning -> context.console().printMessage("warning: " + warning));
         context.console()
-                .data(programs.draft(words, Optional.ofNullable(name), context.namespaceOption())
+                .data(programs.draft(
+                                words,
+                                Optional.ofNullable(name),
+                                context.namespaceOption(),
+                                Optional.ofNullable(protocol))
+                        .onHosts(hosts == null ? List.of() : hosts)
                         .text());
         return ExitCode.OK.number();
     }
@@ -432,7 +452,7 @@ public final class KeeperCommand {
     }
 
     private RolloutOptions options(boolean dryRun, boolean force) {
-        return new RolloutOptions(dryRun, force, Deployer.of(context.environment()));
+        return new RolloutOptions(dryRun, force, Attribution.of(context.environment()));
     }
 
     private RolloutClient rollouts() {

@@ -118,11 +118,16 @@ final class RolloutClient {
 
     private void follow(String id) {
         int shown = 0;
+        String listening = "";
         while (true) {
             RolloutProgress progress = progress(id, shown);
             List<String> lines = progress.lines();
             lines.forEach(context.output()::printMessage);
             shown += lines.size();
+            if (!progress.listening().isEmpty() && !progress.listening().equals(listening)) {
+                listening = progress.listening();
+                context.output().printMessage(listening);
+            }
             switch (progress.state()) {
                 case DONE -> {
                     warnings(id, progress).forEach(context.output()::printMessage);

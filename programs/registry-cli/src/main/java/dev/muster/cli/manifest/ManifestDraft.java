@@ -3,6 +3,7 @@ package dev.muster.cli.manifest;
 
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.output.YamlText;
+import dev.muster.hosts.ServiceTarget;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -11,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Collects what is known about a program, and prints its manifest. {@code hosts.sh deploy} replaces the line with {@code folder}, so
@@ -18,6 +20,7 @@ import java.util.regex.Pattern;
  */
 public final class ManifestDraft {
     static final String HTTP = "http";
+    static final String GRPC = "grpc";
 
     /** The maximum length of a service name. It leaves room for the host name in the id, and is accepted by {@code muster access admit}. */
     private static final int MAX_NAME = 55;
@@ -34,6 +37,7 @@ public final class ManifestDraft {
 
     private String service;
     private String namespace = "";
+    private List<String> hosts = List.of();
     private Optional<String> healthUrl = Optional.empty();
 
     /** {@code argv} may contain variables of the keeper. {@code title} is the text from which the name of the service is derived. */
@@ -74,6 +78,18 @@ public final class ManifestDraft {
         namespace = name;
     }
 
+    /** Sets the destinations for ssh to which {@code muster deploy} brings the service. */
+    public ManifestDraft onHosts(List<String> destinations) {
+        for (String host : destinations) {
+            if (!ServiceTarget.isDestination(host)) {
+                throw CliException.invalid(
+                        "--hosts: '" + host + "'", "destinations for ssh, such as delta,ops@epsilon");
+            }
+        }
+        hosts = List.copyOf(destinations);
+        return this;
+    }
+
     void argument(String argument) {
         argv.add(argument);
     }
@@ -95,13 +111,11 @@ public final class ManifestDraft {
         healthUrl = Optional.of(url);
     }
 
-    /**
-     * Sets {@code HOST} and {@code PORT}, and adds an HTTP endpoint. For an unknown program, which is assumed to follow this convention.
-     */
-    void listenAtPortVariable() {
+    /** Sets {@code HOST} and {@code PORT}, and adds an endpoint. For an unknown program, which is assumed to follow this convention. */
+    void listenAtPortVariable(String endpoint) {
         variable("HOST", "0.0.0.0");
-        variable("PORT", port(HTTP));
-        endpoint(HTTP, HTTP);
+        variable("PORT", port(endpoint));
+        endpoint(endpoint, endpoint);
         comment("The program has to listen at PORT, on all addresses.");
     }
 
@@ -110,6 +124,9 @@ public final class ManifestDraft {
         List<String> lines = new ArrayList<>();
         lines.add("# A manifest for the keeper, from \"muster keeper init\". docs/reference/manifest.md has all keys.");
         comments.forEach(comment -> lines.add("# " + comment));
+        if (!hosts.isEmpty()) {
+            lines.add(hosts.stream().map(YamlText::value).collect(Collectors.joining(", ", "hosts: [", "]")));
+        }
         lines.add("argv:");
         argv.forEach(argument -> lines.add("  - " + YamlText.value(argument)));
         lines.add("folder: " + YamlText.value(literal(folder.toString())));
@@ -143,7 +160,11 @@ public final class ManifestDraft {
     }
 
     private void addProbes(List<String> lines) {
-        if (healthUrl.isEmpty()) {
+        if (!endpoints.containsKey(HTTP)) {
+            lines.add(
+                    "# An open port proves little. If the server has the health service of gRPC, prefer {grpc: \"127.0.0.1:"
+                            + port(GRPC) + "\", ...}");
+        } else if (healthUrl.isEmpty()) {
             lines.add("# An open port proves little. Prefer a path of the program: {http: \"http://127.0.0.1:"
                     + port(HTTP) + "/health\", ...}");
         }
@@ -155,6 +176,6 @@ public final class ManifestDraft {
     private String target(String group) {
         return healthUrl
                 .map(url -> "http: " + YamlText.value(url + "/" + group))
-                .orElse("tcp: \"*:" + port(HTTP) + "\"");
+                .orElse("tcp: \"*:" + port(endpoints.containsKey(HTTP) ? HTTP : GRPC) + "\"");
     }
 }

@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Decides what the arguments of {@code muster keeper init} name: a jar, a directory for Node.js, or a command. Immutable. */
+/** Decides what the arguments of {@code muster keeper init} name: a jar, a directory for Node.js or Quarkus, or a command. Immutable. */
 public final class Programs {
     /** Runs a program from the keeper's PATH or the working directory, because the keeper itself needs an absolute path. */
     static final String ENV = "/usr/bin/env";
@@ -21,7 +21,7 @@ public final class Programs {
     private static final Path JAVA = Path.of("/usr/bin/java");
 
     private static final Pattern PORT = Pattern.compile("\\$PORT\\b|\\$\\{PORT}");
-    private static final Pattern FOREIGN_VARIABLE = Pattern.compile("\\$\\{(?!port\\.http}|host})(?=[^}]*})");
+    private static final Pattern FOREIGN_VARIABLE = Pattern.compile("\\$\\{(?!port\\.(?:http|grpc)}|host})(?=[^}]*})");
     private static final Pattern VERSION_AND_ENDING = Pattern.compile("(-\\d.*)?\\.[jw]ar$");
 
     private final Path directory;
@@ -40,15 +40,25 @@ public final class Programs {
      *
      * @param name of the service; empty for a name from the program
      * @param namespace empty for that of the program or the keeper
+     * @param protocol empty for a guess from the program
      */
-    public ManifestDraft draft(List<String> words, Optional<String> name, String namespace) {
+    public ManifestDraft draft(
+            List<String> words, Optional<String> name, String namespace, Optional<Protocol> protocol) {
         String first = ManifestDraft.literal(words.get(0));
-        List<String> arguments = words.stream().skip(1).map(Programs::argument).toList();
-        Path path = directory.resolve(first).normalize();
+        String endpoint = protocol.equals(Optional.of(Protocol.GRPC)) ? ManifestDraft.GRPC : ManifestDraft.HTTP;
+        boolean hasPort = !protocol.equals(Optional.of(Protocol.NONE));
+        if (!hasPort && words.stream().anyMatch(PORT.asPredicate())) {
+            throw CliException.invalid("$PORT with --protocol none", "only one of them");
+        }
+        List<String> arguments =
+                words.stream().skip(1).map(word -> argument(word, endpoint)).toList();
+        Path path = QuarkusJar.startedIn(directory.resolve(first).normalize());
+        Optional<QuarkusJar> quarkus = Optional.empty();
         Optional<SpringBootJar> spring = Optional.empty();
         ManifestDraft draft;
-        if (VERSION_AND_ENDING.matcher(first).find()) {
+        if (VERSION_AND_ENDING.matcher(nameOf(path)).find()) {
             spring = SpringBootJar.read(path);
+            quarkus = QuarkusJar.read(path);
             draft = new ManifestDraft(
                     Optional.ofNullable(path.getParent()).orElse(directory),
                     join(List.of(java(), "-jar", nameOf(path)), arguments),
@@ -59,6 +69,7 @@ public final class Programs {
         } else {
             Optional<Path> jar = jarOfCommand(first, arguments);
             spring = jar.flatMap(SpringBootJar::read);
+            quarkus = jar.flatMap(QuarkusJar::read);
             draft = new ManifestDraft(
                     directory,
                     join(program(first), arguments),
@@ -66,24 +77,28 @@ public final class Programs {
         }
         if (spring.isPresent()) {
             arguments.stream()
-                    .filter(argument -> argument.matches("--(management\\.)?server\\.port=.*"))
+                    .filter(argument ->
+                            argument.matches("--((management\\.|(spring\\.)?grpc\\.)?server|grpc)\\.port=.*"))
                     .findFirst()
                     .ifPresent(argument -> {
                         throw CliException.invalid(argument, "no port; the keeper gives each process its own");
                     });
-            SpringBootManifest.complete(draft, spring.get().withArguments(arguments), name, namespace);
+            SpringBootManifest.complete(draft, spring.get().withArguments(arguments), name, namespace, protocol);
         } else {
+            if (quarkus.isPresent()) {
+                quarkus.get().complete(draft, protocol);
+            } else if (hasPort) {
+                draft.listenAtPortVariable(endpoint);
+            }
             name.ifPresent(draft::service);
             draft.namespace(namespace);
-            draft.listenAtPortVariable();
         }
         return draft;
     }
 
     /** Replaces {@code $PORT} with the keeper's port variable, because the keeper runs no shell, and escapes unknown variables. */
-    private static String argument(String word) {
-        String withPort =
-                PORT.matcher(word).replaceAll(Matcher.quoteReplacement(ManifestDraft.port(ManifestDraft.HTTP)));
+    private static String argument(String word, String endpoint) {
+        String withPort = PORT.matcher(word).replaceAll(Matcher.quoteReplacement(ManifestDraft.port(endpoint)));
         return FOREIGN_VARIABLE.matcher(withPort).replaceAll(Matcher.quoteReplacement("$${"));
     }
 

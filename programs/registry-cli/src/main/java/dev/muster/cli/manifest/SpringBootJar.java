@@ -9,13 +9,17 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
@@ -31,6 +35,11 @@ record SpringBootJar(List<String> libraries, SpringProperties properties) {
     private static final Pattern LIBRARY = Pattern.compile("(?:BOOT|WEB)-INF/lib(?:-provided)?/([^/]+\\.jar)");
     private static final Pattern SETTINGS =
             Pattern.compile("(?:BOOT|WEB)-INF/classes/(?:config/)?application(-[^/]+)?\\.(properties|ya?ml)");
+
+    private static final Pattern IMPORT = Pattern.compile("classpath:/?([^,\\s]+\\.(?:properties|ya?ml))");
+
+    /** A file with properties. */
+    private record Source(ZipEntry entry, boolean isOfProfile) {}
 
     /** Reads a Spring Boot jar. Returns empty for another executable jar, and throws a {@link CliException} for any other file. */
     static Optional<SpringBootJar> read(Path file) {
@@ -80,25 +89,45 @@ record SpringBootJar(List<String> libraries, SpringProperties properties) {
                 .toList();
     }
 
+    /** Reads the usual files, and those on the class path that they import. */
     private static SpringProperties properties(ZipFile zip) throws IOException {
-        SpringProperties properties = SpringProperties.NONE;
-        int files = 0;
+        Deque<Source> pending = new ArrayDeque<>();
         for (ZipEntry entry : zip.stream().toList()) {
             Matcher name = SETTINGS.matcher(entry.getName());
             if (name.matches()) {
-                if (++files > MAX_SETTINGS_FILES) {
-                    return properties.incomplete();
-                }
-                byte[] content = content(zip, entry);
-                properties = content.length > MAX_FILE_BYTES
-                        ? properties.incomplete()
-                        : properties.withFile(
-                                new String(content, StandardCharsets.UTF_8),
-                                !name.group(2).equals("properties"),
-                                name.group(1) != null);
+                pending.add(new Source(entry, name.group(1) != null));
             }
         }
+        SpringProperties properties = SpringProperties.NONE;
+        for (int files = 1; !pending.isEmpty(); files++) {
+            if (files > MAX_SETTINGS_FILES) {
+                return properties.incomplete();
+            }
+            Source source = pending.remove();
+            byte[] content = content(zip, source.entry());
+            int known = properties.entries().size();
+            properties = content.length > MAX_FILE_BYTES
+                    ? properties.incomplete()
+                    : properties.withFile(
+                            new String(content, StandardCharsets.UTF_8),
+                            !source.entry().getName().endsWith(".properties"),
+                            source.isOfProfile());
+            properties.entries().stream()
+                    .skip(known)
+                    .filter(entry -> entry.key().equals("spring.config.import"))
+                    .forEach(entry -> pending.addAll(imports(zip, entry)));
+        }
         return properties;
+    }
+
+    private static List<Source> imports(ZipFile zip, SpringProperties.Entry property) {
+        return IMPORT.matcher(property.value())
+                .results()
+                .flatMap(file ->
+                        Stream.of("BOOT", "WEB").map(kind -> zip.getEntry(kind + "-INF/classes/" + file.group(1))))
+                .filter(Objects::nonNull)
+                .map(entry -> new Source(entry, property.isOfProfile()))
+                .toList();
     }
 
     private static byte[] content(ZipFile zip, ZipEntry entry) throws IOException {

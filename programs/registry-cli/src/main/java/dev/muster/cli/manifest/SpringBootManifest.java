@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 final class SpringBootManifest {
     private static final String MANAGEMENT = "management";
     private static final String MANAGEMENT_PORT = "management.server.port";
+    private static final String SPRING_GRPC_PORT = "spring.grpc.server.port";
     private static final String SERVERS = "tomcat-embed-core|jetty-server|undertow-core|reactor-netty(-http)?";
     private static final Pattern PATH = Pattern.compile("(/[\\w.~-]+)*");
 
@@ -32,22 +33,74 @@ final class SpringBootManifest {
 
     private SpringBootManifest() {}
 
-    static void complete(ManifestDraft draft, SpringBootJar jar, Optional<String> name, String namespace) {
+    static void complete(
+            ManifestDraft draft,
+            SpringBootJar jar,
+            Optional<String> name,
+            String namespace,
+            Optional<Protocol> protocol) {
         SpringProperties properties = jar.properties();
         Optional<String> ownName =
                 properties.value("spring.application.name", "").filter(text -> !text.isEmpty());
         Optional<String> ownNamespace = properties.value("muster.namespace", "");
         name.or(() -> ownName.map(ManifestDraft::nameFrom)).ifPresent(draft::service);
         draft.namespace(namespace.isEmpty() ? ownNamespace.orElse("") : namespace);
-        if (!jar.has(SERVERS)
-                || !jar.has("spring-web")
-                || properties
-                        .value("spring.main.web-application-type", "")
-                        .orElse("")
-                        .equalsIgnoreCase("none")) {
-            draft.comment("The jar has no web server, so the unit has no port and no probe, and is not listed.");
+        boolean hasWebServer = protocol.equals(Optional.of(Protocol.HTTP))
+                || (jar.has(SERVERS)
+                        && jar.has("spring-web")
+                        && !properties
+                                .value("spring.main.web-application-type", "")
+                                .orElse("")
+                                .equalsIgnoreCase("none"));
+        Optional<String> grpcPort = protocol.equals(Optional.of(Protocol.HTTP))
+                ? Optional.empty()
+                : grpcPortProperty(jar)
+                        .or(() -> protocol.filter(Protocol.GRPC::equals).map(unknownLibrary -> SPRING_GRPC_PORT));
+        if (protocol.equals(Optional.of(Protocol.NONE))) {
             return;
         }
+        if (!hasWebServer && grpcPort.isEmpty()) {
+            draft.comment(
+                    "The jar has no known web server or gRPC server, so the unit has no port and no probe, and is not listed.");
+            draft.comment("If it has another server, repeat the command with --protocol http.");
+            return;
+        }
+        if (hasWebServer) {
+            useWebServer(draft, jar);
+        }
+        grpcPort.ifPresent(property -> {
+            draft.argument("--" + property + "=" + ManifestDraft.port(ManifestDraft.GRPC));
+            draft.endpoint(ManifestDraft.GRPC, ManifestDraft.GRPC);
+        });
+        // The starter leaves the registration to the keeper if both mean the same service, and it is not too old.
+        boolean isSameService =
+                ownName.filter(draft.service()::equalsIgnoreCase).isPresent()
+                        && ownNamespace.isPresent()
+                        && (namespace.isEmpty() || namespace.equals(ownNamespace.get()));
+        if (jar.has("muster-spring-boot-starter")
+                && (!isSameService || jar.has("muster-spring-boot-starter", "0\\.[0-6]\\."))) {
+            draft.argument("--muster.discovery.register=false");
+        }
+    }
+
+    /** Returns the property with the port of the gRPC server, which differs between libraries. A servlet has no port of its own. */
+    private static Optional<String> grpcPortProperty(SpringBootJar jar) {
+        Optional<String> property;
+        if (jar.has("spring-boot-grpc-server|spring-grpc(-server)?-spring-boot-autoconfigure")) {
+            property = Optional.of(SPRING_GRPC_PORT).filter(port -> !jar.has("grpc-servlet-jakarta"));
+        } else if (jar.has("grpc-server-spring-boot-(starter|autoconfigure)")) {
+            property = Optional.of("grpc.server.port");
+        } else {
+            property = Optional.of("grpc.port").filter(port -> jar.has("grpc-spring-boot-starter"));
+        }
+        return property.filter(port -> !jar.properties().value(port, "").equals(Optional.of("-1"))
+                && !jar.properties()
+                        .value(port.replace(".port", ".enabled"), "true")
+                        .equals(Optional.of("false")));
+    }
+
+    private static void useWebServer(ManifestDraft draft, SpringBootJar jar) {
+        SpringProperties properties = jar.properties();
         draft.argument("--server.port=" + ManifestDraft.port(HTTP));
         if (properties.mentions("server.address")) {
             draft.comment("The application sets server.address. Other hosts have to reach it there.");
@@ -63,15 +116,6 @@ final class SpringBootManifest {
         draft.endpoint(HTTP, isEncrypted ? "https" : HTTP);
         if (jar.has("spring-boot-actuator-autoconfigure")) {
             useActuator(draft, jar, isEncrypted);
-        }
-        // The starter leaves the registration to the keeper if both mean the same service, and it is not too old.
-        boolean isSameService =
-                ownName.filter(draft.service()::equalsIgnoreCase).isPresent()
-                        && ownNamespace.isPresent()
-                        && (namespace.isEmpty() || namespace.equals(ownNamespace.get()));
-        if (jar.has("muster-spring-boot-starter")
-                && (!isSameService || jar.has("muster-spring-boot-starter", "0\\.[0-6]\\."))) {
-            draft.argument("--muster.discovery.register=false");
         }
     }
 

@@ -15,12 +15,17 @@ public final class ReleaseView {
             .text("VERSION", ReleaseList.Entry::version)
             .text("CAUSE", ReleaseList.Entry::cause);
 
+    /** The output for scripts keeps its released columns. */
+    private static final Columns<ReleaseList.Entry> FOR_PEOPLE = COLUMNS.optionalText(
+                    "LABEL", release -> release.attribution().label())
+            .optionalText("DEPLOYED BY", release -> release.attribution().by());
+
     private ReleaseView() {}
 
     /** Prints an answer of the keeper. {@code json} is that answer as it has arrived. */
     public static void print(String unit, ReleaseList answer, JsonObject json, Output output) {
         List<ReleaseList.Entry> releases = answer.releases();
-        output.list(COLUMNS, releases, () -> json);
+        output.list(output.isTableOnTerminal() ? FOR_PEOPLE : COLUMNS, releases, () -> json);
         if (releases.isEmpty()) {
             output.printMessage("the keeper knows no release of " + unit + "; 'muster keeper ps' lists its units");
         } else if (answer.previous().isPresent() && output.isTable()) {

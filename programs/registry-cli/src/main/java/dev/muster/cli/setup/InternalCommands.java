@@ -2,6 +2,7 @@
 package dev.muster.cli.setup;
 
 import dev.muster.cli.access.Admissions;
+import dev.muster.cli.access.ServiceDismissal;
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.CommandSettings;
 import dev.muster.cli.context.Context;
@@ -84,6 +85,21 @@ public final class InternalCommands {
     @Command(name = "dismiss", header = "Deletes principals, if they exist.")
     int dismiss(@Parameters(paramLabel = "NAME", arity = "1..*", description = "A principal.") List<String> names) {
         return repeat(client -> admissions(client).dismiss(names));
+    }
+
+    @Command(
+            name = "dismiss-service",
+            header = "Ends the access of a service, or prints the keepers that still have it.")
+    int dismissService(
+            @Parameters(paramLabel = "NAME", description = "The service.") String name,
+            @Option(
+                            names = "--removed-from",
+                            required = true,
+                            paramLabel = "KEEPER",
+                            description = "A keeper that does not count.")
+                    List<String> keepers) {
+        return repeat(
+                client -> context.console().part(String.join(" ", ServiceDismissal.dismiss(client, name, keepers))));
     }
 
     @Command(name = "list-access", header = "Prints which certificates have access.")

@@ -112,7 +112,7 @@ final class InitCommandTest {
                         .toString()))
                 .contains(TCP, "Spring Security");
         assertThat(init(springJar("spring-core-6.2.0", Map.of()).toString()))
-                .contains("no web server")
+                .contains("no known web server")
                 .doesNotContain("register:", "ready:", "${port");
     }
 
@@ -136,6 +136,72 @@ final class InitCommandTest {
         assertThat(init(springJar(WEB + " muster-spring-boot-starter-0.7.0", Map.of())
                         .toString()))
                 .contains(off);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            spring-boot-grpc-server-4.2.0                                        | spring.grpc.server.port
+            spring-grpc-spring-boot-autoconfigure-0.12.0                         | spring.grpc.server.port
+            grpc-spring-boot-starter-3.1.0 grpc-server-spring-boot-starter-3.1.0 | grpc.server.port
+            grpc-spring-boot-starter-5.2.0                                       | grpc.port
+            """)
+    void aGrpcServerGetsAnAutomaticPort(String libraries, String property) throws IOException {
+        String[] expected = {"\"--" + property + "=${port.grpc}\"", "grpc: {host: \"${address}\", port: auto}"};
+
+        assertThat(init(springJar(WEB + " " + libraries, Map.of()).toString()))
+                .contains(expected)
+                .contains(TCP);
+        assertThat(init(springJar(libraries, Map.of()).toString()))
+                .contains(expected)
+                .contains("ready: {tcp: \"*:${port.grpc}\"")
+                .doesNotContain("port.http");
+        assertThat(init(springJar(WEB + " " + libraries, Map.of(PROPERTIES, property + "=-1"))
+                        .toString()))
+                .doesNotContain("grpc");
+    }
+
+    @Test
+    void importedFilesCountAndACycleEnds() throws IOException {
+        Map<String, String> files = new HashMap<>(Map.of(
+                PROPERTIES,
+                "spring.config.import=optional:classpath:/web.yml,file:/etc/a.yml",
+                "web.yml",
+                "server.servlet.context-path: /shop"));
+        assertThat(init(springJar(ACTUATOR, files).toString())).contains("/shop/actuator/health/readiness");
+
+        files.put("web.yml", "spring.config.import: classpath:web.yml");
+        assertThat(init(springJar(ACTUATOR, files).toString())).contains(TCP);
+    }
+
+    @Test
+    void quarkusGetsItsOwnVariableAndTheNameOfTheApplication() throws IOException {
+        Path directory = folder.resolve("quarkus-app");
+        Files.createFile(Files.createDirectories(directory.resolve("lib/main"))
+                .resolve("io.quarkus.quarkus-vertx-http-3.33.0.jar"));
+        String manifest = "Main-Class: io.quarkus.bootstrap.runner.QuarkusEntryPoint\nImplementation-Title: billing\n";
+        Files.move(zip(Map.of("META-INF/MANIFEST.MF", manifest)), directory.resolve("quarkus-run.jar"));
+
+        assertThat(init("quarkus-app"))
+                .isEqualTo(init("quarkus-app/quarkus-run.jar"))
+                .contains(
+                        "QUARKUS_HTTP_PORT: \"${port.http}\"",
+                        "service: billing\n",
+                        "folder: " + directory,
+                        "whole directory")
+                .doesNotContain("grpc", " PORT");
+    }
+
+    @Test
+    void optionsNameTheHostsAndTheProtocol() {
+        assertThat(shell.run("keeper", "init", "--hosts", "delta,ops@::1", "--protocol", "none", "/bin/sh")
+                        .data())
+                .contains("hosts: [delta, \"ops@::1\"]\n")
+                .doesNotContain("PORT", "register:", "ready:");
+        assertThat(shell.run("keeper", "init", "--name=a", "--protocol", "grpc", "/bin/sh", "$PORT")
+                        .data())
+                .contains("PORT: \"${port.grpc}\"", "- \"${port.grpc}\"", "tcp: \"*:${port.grpc}\"");
+        assertRefused("destinations for ssh", "--hosts=-oProxyCommand=x", "/bin/sh");
+        assertRefused("only one of them", "--protocol", "none", "/bin/sh", "$PORT");
     }
 
     @Test
@@ -215,7 +281,7 @@ final class InitCommandTest {
 
     private String init(String... words) {
         return new Programs(folder, "/usr/bin:/bin", warnings::add)
-                .draft(List.of(words), Optional.empty(), "")
+                .draft(List.of(words), Optional.empty(), "", Optional.empty())
                 .text();
     }
 

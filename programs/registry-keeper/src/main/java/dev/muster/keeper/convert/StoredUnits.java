@@ -4,6 +4,7 @@ package dev.muster.keeper.convert;
 import com.google.gson.Gson;
 import dev.muster.config.FileProblem;
 import dev.muster.config.UnreadableFileException;
+import dev.muster.config.VariableParser;
 import dev.muster.config.YamlTree;
 import dev.muster.host.rights.ForeignFiles;
 import dev.muster.keeper.disk.TextChecksum;
@@ -143,7 +144,7 @@ final class StoredUnits {
         }
         Manifest.Launch launch = file.launch();
         try {
-            String digest = EnvironmentFile.digest(EnvironmentFile.read(new Manifest.Launch(
+            String digest = VariableParser.digest(EnvironmentFile.read(new Manifest.Launch(
                     launch.user().or(() -> Optional.of(layout.services())), launch.environmentFiles(), List.of())));
             return running.variables() != null && !running.variables().equals(digest);
         } catch (IOException reportedAsInvalid) {

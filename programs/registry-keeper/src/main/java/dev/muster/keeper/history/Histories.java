@@ -5,6 +5,7 @@ import com.google.gson.Gson;
 import com.google.gson.JsonParseException;
 import dev.muster.config.FileProblem;
 import dev.muster.host.DaemonThreads;
+import dev.muster.host.control.Attribution;
 import dev.muster.host.control.RefusalException;
 import dev.muster.keeper.disk.ChecksummedFile;
 import dev.muster.keeper.disk.DamagedFileException;
@@ -65,9 +66,10 @@ public final class Histories implements AutoCloseable {
      *
      * @param atLaunch the stamps of the files with which a copy has started; empty if they are unknown
      * @param isDeployed whether a deployment has just started them. Otherwise they may run other files than the disk has now
-     * @param by who has asked for it; empty if unknown
+     * @param by who has asked for it
      */
-    public void served(Manifest manifest, Map<String, String> atLaunch, boolean isDeployed, String by, Instant now) {
+    public void served(
+            Manifest manifest, Map<String, String> atLaunch, boolean isDeployed, Attribution by, Instant now) {
         change(
                 manifest.name(),
                 history -> !isDeployed && history.hasServedLast(manifest)
@@ -84,9 +86,12 @@ public final class Histories implements AutoCloseable {
         return deployers.getOrDefault(name, "");
     }
 
-    public void failed(Manifest manifest, String reason, Instant now) {
+    public void failed(Manifest manifest, String reason, Attribution by, Instant now) {
         String cause = reason.substring(0, Math.min(reason.length(), MAX_CAUSE_CHARS));
-        change(manifest.name(), history -> history.failed(release(history, manifest, Map.of(), now), cause));
+        change(
+                manifest.name(),
+                history ->
+                        history.failed(release(history, manifest, Map.of(), now).by(by), cause));
     }
 
     /** Records that a rollback to this release begins. */

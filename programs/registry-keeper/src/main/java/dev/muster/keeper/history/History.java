@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.history;
 
+import dev.muster.host.control.Attribution;
 import dev.muster.keeper.manifest.Manifest;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -64,7 +65,19 @@ public record History(List<Release> releases, String last) {
     /** Records that a release serves. The replacement of a process by one of the same release keeps the deployer. */
     History served(Release release) {
         boolean isSame = release.id().equals(last) && !lastDeployer().isEmpty();
-        return new History(withFirst((isSame ? release.by(lastDeployer()) : release).served()), release.id());
+        Release labelled = labelled(release);
+        return new History(
+                withFirst((isSame ? labelled.by(new Attribution(lastDeployer(), "")) : labelled).served()),
+                release.id());
+    }
+
+    /** Gives a release without a label the one of its earlier deployment. */
+    private Release labelled(Release release) {
+        return release.label().isEmpty()
+                ? release.by(new Attribution(
+                        release.deployedBy(),
+                        find(release.id()).map(Release::label).orElse("")))
+                : release;
     }
 
     /**

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.history;
 
+import dev.muster.host.control.Attribution;
 import dev.muster.keeper.manifest.Manifest;
 import java.time.Instant;
 import java.util.Map;
@@ -16,6 +17,7 @@ import java.util.TreeMap;
  * @param files see {@link ReleaseFiles}
  * @param cause why its deployment has failed; otherwise empty
  * @param deployedBy who has last deployed it; empty if unknown
+ * @param label the name that a deployment has given it; empty if there is none
  */
 public record Release(
         String id,
@@ -26,10 +28,12 @@ public record Release(
         Standing standing,
         boolean hasServed,
         String cause,
-        String deployedBy) {
-    /** Accepts the files of releases up to 0.7.0, which lack {@code deployedBy}. */
+        String deployedBy,
+        String label) {
+    /** Accepts the files of releases up to 0.7.0, which lack the last two components. */
     public Release {
         deployedBy = Objects.requireNonNullElse(deployedBy, "");
+        label = Objects.requireNonNullElse(label, "");
     }
 
     /** Whether a rollback may choose a release. */
@@ -53,6 +57,7 @@ public record Release(
                 Standing.GOOD,
                 false,
                 "",
+                "",
                 "");
     }
 
@@ -61,18 +66,34 @@ public record Release(
     }
 
     Release served() {
-        return new Release(id, atMillis, version, text, files, Standing.GOOD, true, "", deployedBy);
+        return new Release(id, atMillis, version, text, files, Standing.GOOD, true, "", deployedBy, label);
     }
 
     Release withdrawn() {
-        return new Release(id, atMillis, version, text, files, Standing.WITHDRAWN, hasServed, "", deployedBy);
+        return new Release(id, atMillis, version, text, files, Standing.WITHDRAWN, hasServed, "", deployedBy, label);
     }
 
     Release failed(long failedAtMillis, String reason) {
-        return new Release(id, failedAtMillis, version, text, files, Standing.FAILED, hasServed, reason, deployedBy);
+        return new Release(
+                id, failedAtMillis, version, text, files, Standing.FAILED, hasServed, reason, deployedBy, label);
     }
 
-    Release by(String deployer) {
-        return new Release(id, atMillis, version, text, files, standing, hasServed, cause, deployer);
+    public Attribution attribution() {
+        return new Attribution(deployedBy, label);
+    }
+
+    /** Keeps the label if the attribution has none. */
+    Release by(Attribution attribution) {
+        return new Release(
+                id,
+                atMillis,
+                version,
+                text,
+                files,
+                standing,
+                hasServed,
+                cause,
+                attribution.by(),
+                attribution.label().isEmpty() ? label : attribution.label());
     }
 }

@@ -115,6 +115,8 @@ final class ManifestReader {
     private Manifest parse(MappingNode root, Problems problems) throws ManifestException {
         Section top = new Section(root, this::fillVariables, problems);
         var unused = copies(top);
+        // Only "muster deploy" uses this key.
+        var unusedHosts = top.list("hosts");
         Manifest manifest = manifest(top);
         if (problems.count() == 0 && top.has("argv") && !manifest.hasProcess()) {
             top.addProblem("argv", "empty (expected: [/path/to/program, argument])");

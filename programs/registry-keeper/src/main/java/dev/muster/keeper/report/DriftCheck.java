@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.report;
 
+import dev.muster.config.VariableParser;
 import dev.muster.config.system.UnitReport.Drift;
 import dev.muster.keeper.manifest.EnvironmentFile;
 import dev.muster.keeper.manifest.Manifest;
@@ -38,7 +39,7 @@ record DriftCheck(Manifest manifest, Set<String> knownTexts, Optional<String> va
         }
         try {
             return variables.isEmpty()
-                            || variables.get().equals(EnvironmentFile.digest(EnvironmentFile.read(manifest.launch())))
+                            || variables.get().equals(VariableParser.digest(EnvironmentFile.read(manifest.launch())))
                     ? Drift.NONE
                     : Drift.VARIABLES;
         } catch (IOException unreadable) {

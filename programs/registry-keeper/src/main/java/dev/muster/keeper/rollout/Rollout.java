@@ -2,6 +2,7 @@
 package dev.muster.keeper.rollout;
 
 import dev.muster.config.FileProblem;
+import dev.muster.host.control.Attribution;
 import dev.muster.host.control.RolloutState;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Manifests;
@@ -45,6 +46,7 @@ public final class Rollout {
     private static final int MAX_LINES = 10_000;
 
     private final HostUnits units;
+    private final Attribution attribution;
     private final Deque<PlannedChange> remaining;
     private final List<String> lines = new ArrayList<>();
 
@@ -52,6 +54,7 @@ public final class Rollout {
     private final List<Manifest> displaced = new ArrayList<>();
 
     private final DeployedUnits deployed = new DeployedUnits();
+    private final List<String> succeeded = new ArrayList<>();
     private final List<Outcome> outcomes = new ArrayList<>();
 
     private Optional<String> setback = Optional.empty();
@@ -61,8 +64,10 @@ public final class Rollout {
     private Instant since;
 
     /** Begins a rollout. No other one, and no deployment, may be running. */
-    public Rollout(HostUnits units, Manifests defined, Plan plan, boolean isForced, Instant now) {
+    public Rollout(
+            HostUnits units, Manifests defined, Plan plan, boolean isForced, Attribution attribution, Instant now) {
         this.units = units;
+        this.attribution = attribution;
         this.remaining = new ArrayDeque<>(plan.changes());
         this.isForced = isForced;
         this.since = now;
@@ -101,6 +106,19 @@ public final class Rollout {
 
     public boolean isOver() {
         return remaining.isEmpty();
+    }
+
+    /** The units whose deployment has succeeded. */
+    public List<String> deployedUnits() {
+        return List.copyOf(succeeded);
+    }
+
+    /** The unit that is being deployed or removed. */
+    public Optional<Unit> changing() {
+        if (step instanceof Deploying deploying) {
+            return Optional.of(deploying.unit());
+        }
+        return step instanceof Removing removing ? Optional.of(removing.unit()) : Optional.empty();
     }
 
     /** The progress messages so far. */
@@ -286,7 +304,7 @@ public final class Rollout {
     private RolloutStep deploy(Unit unit, Manifest manifest, boolean isNew, Optional<StopGuard> guard) {
         boolean isPrepared =
                 target().isPrepared() || deployed.hasCopyOf(manifest) || (isNew && hasRunningCopy(manifest));
-        unit.deployer().orElseThrow().deploy(manifest, new DeploymentOptions(isForced, isPrepared, isNew));
+        unit.deployer().orElseThrow().deploy(manifest, new DeploymentOptions(isForced, isPrepared, isNew, attribution));
         return awaitDeployment(new Deploying(unit, guard));
     }
 
@@ -359,6 +377,7 @@ public final class Rollout {
                 target().manifest(), Optional.of(deployer.progress()).filter(failure -> !deployer.hasSucceeded())));
         if (deployer.hasSucceeded()) {
             deployed.add(unit);
+            succeeded.add(unit.unit());
             return done(deployer.progress());
         }
         return new Failed(
@@ -371,13 +390,6 @@ public final class Rollout {
 
     private boolean isBeingRemoved(Unit unit) {
         return unit.isRemoved() && units.find(unit.unit()).isPresent();
-    }
-
-    private Optional<Unit> changing() {
-        if (step instanceof Deploying deploying) {
-            return Optional.of(deploying.unit());
-        }
-        return step instanceof Removing removing ? Optional.of(removing.unit()) : Optional.empty();
     }
 
     private RolloutStep done(String text) {
@@ -396,7 +408,8 @@ public final class Rollout {
         try {
             units.add(manifest)
                     .deployer()
-                    .ifPresent(deployer -> deployer.deploy(manifest, new DeploymentOptions(isForced, true, false)));
+                    .ifPresent(deployer ->
+                            deployer.deploy(manifest, new DeploymentOptions(isForced, true, false, Attribution.NONE)));
             return "; " + manifest.unit() + " was stopped for it, and is starting again";
         } catch (IOException e) {
             return "; " + manifest.unit() + " was stopped for it, and cannot start again: " + FileProblem.text(e);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.rollout;
 
+import dev.muster.host.control.Attribution;
 import dev.muster.host.control.RefusalException;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.unit.Unit;
@@ -29,7 +30,7 @@ public final class RolloutCoordinator {
     private final Supplier<CompletableFuture<?>> leaveRegistry;
     private final Map<String, Rollout> rollouts = new LinkedHashMap<>();
 
-    private record Request(String text, String by) {}
+    private record Request(String text, Attribution attribution) {}
 
     /** The last request for each manifest, by its name. */
     private final Map<String, Request> requests = new HashMap<>();
@@ -61,14 +62,16 @@ public final class RolloutCoordinator {
     }
 
     /** Records who has asked for a rollout of this manifest. */
-    public void requested(Manifest target, String by) {
-        requests.put(target.name(), new Request(target.source().text(), by));
+    public void requested(Manifest target, Attribution attribution) {
+        requests.put(target.name(), new Request(target.source().text(), attribution));
     }
 
-    /** Returns who has asked this keeper process for a rollout of this manifest; empty if nobody has. */
-    public String requesterOf(Manifest manifest) {
+    /** Returns who has asked this keeper process for a rollout of this manifest, if anybody has. */
+    public Attribution requesterOf(Manifest manifest) {
         Request request = requests.get(manifest.name());
-        return request != null && request.text().equals(manifest.source().text()) ? request.by() : "";
+        return request != null && request.text().equals(manifest.source().text())
+                ? request.attribution()
+                : Attribution.NONE;
     }
 
     public Optional<Rollout> find(String id) {

@@ -175,6 +175,16 @@ public final class UnitDeployer {
                 .isPresent();
     }
 
+    /** The process that serves, or else the last one. */
+    public UnitProcess serving() {
+        return machine.serving();
+    }
+
+    /** The new process of the running deployment, if it has been started. */
+    public Optional<UnitProcess> candidate() {
+        return machine.processes().stream().filter(deployments::isTrying).findFirst();
+    }
+
     /** The present step of the last deployment, or its outcome. */
     public String progress() {
         return last.map(deployment -> DeploymentText.of(deployment, machine.processes(), clock.instant()))

@@ -3,6 +3,7 @@ package dev.muster.keeper.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.host.control.Attribution;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.ManifestParser;
 import java.io.IOException;
@@ -103,11 +104,11 @@ final class HistoryTest {
     void historyThatTheDiskRefusesStaysInMemoryAndADamagedOneBeginsAnew() throws IOException {
         Path directory = Files.createFile(folder.resolve("history"));
         try (Histories histories = new Histories(directory)) {
-            histories.served(manifest("a"), Map.of(), true, "", Instant.EPOCH);
+            histories.served(manifest("a"), Map.of(), true, Attribution.NONE, Instant.EPOCH);
             assertThat(histories.read("orders").join().last()).isEqualTo("a");
 
             Files.delete(directory);
-            histories.served(manifest("b"), Map.of(), true, "", Instant.EPOCH);
+            histories.served(manifest("b"), Map.of(), true, Attribution.NONE, Instant.EPOCH);
         }
         try (Histories next = new Histories(directory)) {
             assertThat(next.read("orders").join().releases()).hasSize(2);
@@ -143,9 +144,23 @@ final class HistoryTest {
 
     @Test
     void aReleaseKeepsItsDeployerWhenOnlyItsProcessIsReplaced() {
-        History first = History.EMPTY.served(release("a").by("alice"));
+        History first = History.EMPTY.served(release("a").by(new Attribution("alice", "")));
 
-        assertThat(first.served(release("a").by("bob")).lastDeployer()).isEqualTo("alice");
-        assertThat(first.served(release("b").by("bob")).lastDeployer()).isEqualTo("bob");
+        assertThat(first.served(release("a").by(new Attribution("bob", ""))).lastDeployer())
+                .isEqualTo("alice");
+        assertThat(first.served(release("b").by(new Attribution("bob", ""))).lastDeployer())
+                .isEqualTo("bob");
+    }
+
+    @Test
+    void labelStaysWithItsReleaseThroughARollback() {
+        History history = History.EMPTY
+                .served(release("a").by(new Attribution("alice", "1.0")))
+                .served(release("b").by(new Attribution("alice", "2.0")))
+                .served(release("a").by(new Attribution("bob", "")));
+
+        assertThat(history.releases())
+                .extracting(Release::attribution)
+                .containsExactly(new Attribution("bob", "1.0"), new Attribution("alice", "2.0"));
     }
 }

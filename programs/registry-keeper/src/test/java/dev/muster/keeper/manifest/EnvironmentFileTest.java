@@ -4,6 +4,7 @@ package dev.muster.keeper.manifest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.muster.config.VariableParser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,20 +39,20 @@ final class EnvironmentFileTest {
     @ParameterizedTest
     @MethodSource("spellings")
     void readsWhatPeopleWrite(String text, String value) throws IOException {
-        assertThat(EnvironmentFile.parse(text)).isEqualTo(Map.of("A", value));
+        assertThat(VariableParser.parse(text).variables()).isEqualTo(Map.of("A", value));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"secret", "B: secret", "B=\"secret\nC=d", "B='a'secret", "=secret", "B=\"secret\\"})
     void errorNamesTheLineAndNoValue(String line) {
-        assertThatThrownBy(() -> EnvironmentFile.parse("A=b\n" + line))
+        assertThatThrownBy(() -> VariableParser.parse("A=b\n" + line))
                 .hasMessageStartingWith("line 2: ")
                 .hasMessageNotContaining("secret");
     }
 
     @Test
     void valueThatLinuxWouldRefuseIsRefused() {
-        assertThatThrownBy(() -> EnvironmentFile.parse("A=" + "x".repeat(128 << 10)))
+        assertThatThrownBy(() -> VariableParser.parse("A=" + "x".repeat(128 << 10)))
                 .hasMessageContaining("A is too long");
     }
 

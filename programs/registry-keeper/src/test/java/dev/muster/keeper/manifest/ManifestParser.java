@@ -3,6 +3,7 @@ package dev.muster.keeper.manifest;
 
 import dev.muster.config.TextFile;
 import dev.muster.config.UnreadableFileException;
+import dev.muster.config.VariableParser;
 import dev.muster.config.document.Problems;
 import dev.muster.support.fuzz.Parser;
 import java.io.IOException;
@@ -63,7 +64,9 @@ public final class ManifestParser {
     public static Parser ofVariables() {
         return Parser.ofBytes(
                         "environment file",
-                        bytes -> !EnvironmentFile.parse(TextFile.decode(bytes)).isEmpty())
+                        bytes -> !VariableParser.parse(TextFile.decode(bytes))
+                                .variables()
+                                .isEmpty())
                 .upTo(Parser.YAML_BYTES)
                 .refusingWith(UnreadableFileException.class)
                 .refusingWith(IOException.class)

@@ -3,7 +3,9 @@ package dev.muster.keeper.rollout;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.config.VariableParser;
 import dev.muster.files.DurableFile;
+import dev.muster.host.control.Attribution;
 import dev.muster.keeper.manifest.EnvironmentFile;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Manifests;
@@ -120,12 +122,13 @@ final class VirtualHost implements AutoCloseable {
         List<Target> targets = new ArrayList<>();
         for (Manifest file : defined.units()) {
             if (file.name().equals(manifest)) {
-                targets.add(new Target(file, EnvironmentFile.digest(EnvironmentFile.read(file.launch())), false));
+                targets.add(new Target(file, VariableParser.digest(EnvironmentFile.read(file.launch())), false));
             }
         }
         if (!targets.isEmpty()) {
             Plan plan = Plan.of(keeper.units, targets, defined, Plan.Removal.SURPLUS_COPIES);
-            var unused = keeper.operations.add(new Rollout(keeper.units, defined, plan, false, keeper.now));
+            var unused = keeper.operations.add(
+                    new Rollout(keeper.units, defined, plan, false, Attribution.NONE, keeper.now));
         }
         return !targets.isEmpty();
     }

@@ -9,12 +9,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
 
 /** The units of the keeper that save backups. */
 public record BackupUnits(LocalHost host) {
     private static final String DAILY = "registry-backup";
+    private static final int BASE64_LINE_CHARS = 32_768;
     private static final long RESTART_SECONDS = 60;
     private static final long FOLLOW_SECONDS = 30;
     /** Nodes with a standby site look for a following backup every 10 s, and warn until they have seen it again. */
@@ -86,6 +90,36 @@ public record BackupUnits(LocalHost host) {
         if (!units.stream().allMatch(Unit::isRegular) && host.await(FOLLOW_SECONDS, () -> isUp(""))) {
             var unused = host.await(FOLLOW_NOTICE_SECONDS, () -> false);
         }
+    }
+
+    /** Prints the name and the size of the newest regular backup, if there is one. */
+    public void printNewest() throws IOException {
+        Optional<Path> newest = files().stream().max(Comparator.comparing(OwnedFiles::nameOf));
+        if (newest.isPresent()) {
+            host.reply().output(OwnedFiles.nameOf(newest.get()) + " " + Files.size(newest.get()));
+        }
+    }
+
+    /** Prints a regular backup in lines of Base64. The owner of the directory reads it, because that user could put a link there. */
+    public void printContent(String name) throws IOException {
+        Path file = files().stream()
+                .filter(each -> OwnedFiles.nameOf(each).equals(name))
+                .findFirst()
+                .orElseThrow(() -> new RequestFailure(name + " is gone"));
+        String owner = Files.getOwner(Objects.requireNonNull(file.getParent())).getName();
+        host.accounts()
+                .as(owner, "base64", "--wrap=" + BASE64_LINE_CHARS, "--", file)
+                .run();
+    }
+
+    private List<Path> files() throws IOException {
+        List<Path> files = new ArrayList<>();
+        for (Unit unit : all()) {
+            if (unit.isRegular()) {
+                files.addAll(OwnedFiles.list(Path.of(unit.directory()), "muster-*Z.backup"));
+            }
+        }
+        return files;
     }
 
     /** The id of regular backups begins with the name of their host. */

@@ -2,6 +2,7 @@
 package dev.muster.hosts.local;
 
 import dev.muster.files.DurableFile;
+import dev.muster.host.control.Attribution;
 import dev.muster.host.layout.HostFile;
 import dev.muster.host.layout.Ownership;
 import java.io.IOException;
@@ -15,14 +16,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A service of {@code hosts.sh deploy} on this host: its user, its certificate and its variables. */
+/** A service of {@code hosts.sh deploy} on this host: its user, its directories and its certificate. */
 public record DeployedService(LocalHost host, String name) {
     /** The note with the keyspaces that the service may use. */
     static final String KEYSPACES = "keyspaces";
 
-    private static final String VARIABLES = "environment";
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9._-]*");
-    private static final int HTTP_PORT_OFFSET = 2;
 
     /** Refuses a name that could lead into another directory. */
     public DeployedService {
@@ -43,13 +42,25 @@ public record DeployedService(LocalHost host, String name) {
 
     /** Follows a change of the nodes. A service gets the new variables with its next process. */
     static void updateAllVariables(LocalHost host) throws IOException {
-        for (DeployedService service : withFile(host, VARIABLES)) {
-            service.writeVariables();
+        for (DeployedService service : withFile(host, ServiceVariables.FIRST)) {
+            service.variables().write();
         }
     }
 
     public ServiceReleases releases() {
         return new ServiceReleases(host, this);
+    }
+
+    public ServiceUnit unit() {
+        return new ServiceUnit(host, name);
+    }
+
+    ServiceVariables variables() {
+        return new ServiceVariables(host, this);
+    }
+
+    private Path home() {
+        return host.path(HostFile.HOMES).resolve(name);
     }
 
     private Path ownDirectory() {
@@ -79,7 +90,7 @@ public record DeployedService(LocalHost host, String name) {
             throw new RequestFailure(
                     "there is a user or group " + user + " that hosts.sh has not created (expected: none)");
         }
-        Path home = host.path(HostFile.HOMES).resolve(name);
+        Path home = home();
         host.accounts().create(user, home, "--comment", comment());
         for (HostFile directory : List.of(HostFile.RELEASES, HostFile.DEPLOYED, HostFile.HOMES)) {
             host.files().createDirectory(directory);
@@ -88,28 +99,49 @@ public record DeployedService(LocalHost host, String name) {
             host.files().createDirectory(host.path(parent).resolve(name), new Ownership(Ownership.ROOT, user, 0750));
         }
         host.files().createDirectory(home, Ownership.of(user, 0700));
-        writeVariables();
+        variables().write();
     }
 
-    /** Writes the variables from which the starter and the clients find the registry. */
-    private void writeVariables() throws IOException {
-        String endpoints = host.variables().endpoints();
-        List<String> lines = new ArrayList<>(List.of(
-                "MUSTER_ENDPOINTS=" + endpoints,
-                "MUSTER_HTTP_ENDPOINTS="
-                        + Pattern.compile(":(\\d{1,5})(?=[, ]|$)")
-                                .matcher(endpoints.strip())
-                                .replaceAll(port -> ":" + (Integer.parseInt(port.group(1)) + HTTP_PORT_OFFSET))
-                                .replaceAll("[, ]+", ",")));
-        if (host.system().has(HostFile.AUTHORITIES)) {
-            Stream.of("MUSTER_CACERT=", "MUSTER_TLS_CA=")
-                    .forEach(variable -> lines.add(variable + host.path(HostFile.AUTHORITIES)));
-            Stream.of("MUSTER_CERT=", "MUSTER_TLS_CERT=")
-                    .forEach(variable -> lines.add(variable + ownFile(PemFiles.CERTIFICATE)));
-            Stream.of("MUSTER_KEY=", "MUSTER_TLS_KEY=")
-                    .forEach(variable -> lines.add(variable + ownFile(PemFiles.KEY)));
+    /** Whether anything of the service is on this host. */
+    boolean isInstalled(String user) throws IOException {
+        return Stream.of(ownDirectory(), releases().directory(), home()).anyMatch(Files::exists)
+                || host.accounts().user(user).isPresent();
+    }
+
+    boolean hasData() throws IOException {
+        if (!Files.isDirectory(home())) {
+            return false;
         }
-        host.silent().files().put(ownFile(VARIABLES), OwnedFiles.PRIVATE, String.join("\n", lines));
+        try (Stream<Path> files = Files.list(home())) {
+            return files.findAny().isPresent();
+        }
+    }
+
+    /** Drains and removes the unit, and deletes its files. If the data stays, so does the user, whose id a later account would get. */
+    public void remove(String user, boolean deletesData, Attribution by) throws IOException {
+        if (isForeignAccount(user)) {
+            throw new RequestFailure(
+                    "there is a user or group " + user + " that hosts.sh has not created (expected: none)");
+        }
+        releases().returnTo(ServiceReleases.NONE, false, by);
+        delete(releases().directory(), ownDirectory());
+        if (deletesData) {
+            delete(home());
+            if (host.accounts().user(user).isPresent()) {
+                host.command("userdel", user).runSilently();
+            }
+            // On some systems, userdel leaves the group, which a later deployment would take for a foreign one.
+            if (host.accounts().group(user).isPresent()) {
+                host.command("groupdel", user).runSilently();
+            }
+        }
+    }
+
+    /** Unlike a walk by names, rm follows no link that the service creates meanwhile. It leaves a mounted file system, and fails. */
+    private void delete(Path... directories) throws IOException {
+        host.command("rm", "-rf", "--one-file-system", "--")
+                .and(List.of(directories))
+                .runSilently();
     }
 
     /** Running processes use the new files for new connections. The certificate comes last, because it shows that the key is there. */

@@ -59,6 +59,7 @@ public record HostSurvey(LocalHost host) {
     public void keeper() throws IOException {
         layout();
         fact("endpoints", host.variables().endpoints());
+        fact("keeper-name", host.keeper().name());
         host.reply().output("complete");
     }
 

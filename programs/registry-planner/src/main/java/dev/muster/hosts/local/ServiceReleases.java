@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.hosts.local;
 
+import dev.muster.config.YamlDocument;
 import dev.muster.files.DurableFile;
-import dev.muster.host.control.Deployer;
+import dev.muster.host.control.Attribution;
 import dev.muster.host.layout.HostFile;
 import dev.muster.hosts.files.FileTree;
 import java.io.IOException;
@@ -11,7 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,17 +20,20 @@ import java.util.stream.Stream;
 /** The releases of a deployed service on this host. The keeper changes the unit, and completes a change without this program. */
 public record ServiceReleases(LocalHost host, DeployedService service) {
     /** Stands for the release of a host that has no unit of the service. */
-    private static final String NONE = "none";
+    static final String NONE = "none";
     /** The note of a command that has begun to change this host: its name, its release and the former one. */
     private static final String PENDING = "pending";
     /** The note of the releases that this host has got together with others. */
     private static final String SHARED = "shared";
 
+    /** The key of the manifest that names the variables of the service. */
+    private static final String VARIABLES_KEY = "release.environment-file";
+
     private static final String DRAFT = ".draft.";
     /** The exit code of a dry run of the keeper that would change something. */
     private static final int WOULD_CHANGE = 10;
 
-    private Path directory() {
+    Path directory() {
         return host.path(HostFile.RELEASES).resolve(service.name());
     }
 
@@ -83,6 +87,13 @@ public record ServiceReleases(LocalHost host, DeployedService service) {
         }
         for (String note : List.of(DeployedService.KEYSPACES, PENDING, SHARED)) {
             service.note(note).forEach(line -> reply.fact(note, line));
+        }
+        reply.fact("secrets", service.variables().digest());
+        if (service.isInstalled(user)) {
+            reply.output("installed");
+        }
+        if (service.hasData()) {
+            reply.output("data");
         }
         reply.fact("free", OwnedFiles.freeBytes(directory()) >> 10);
         reply.output("complete");
@@ -148,11 +159,34 @@ public record ServiceReleases(LocalHost host, DeployedService service) {
         }
     }
 
-    /** Deploys a manifest, and no other unit. */
-    public void deploy(String release, String former, String text, String by) throws IOException {
+    /** Deploys a manifest, and no other unit. Without {@code secrets}, those of this host stay. */
+    public void deploy(String release, String former, String text, Optional<String> secrets, Attribution by)
+            throws IOException {
+        ServiceVariables variables = service.variables();
         service.writeNote(PENDING, List.of("deploy " + release + " " + former));
+        if (secrets.isEmpty()) {
+            variables.settle();
+            replace(text, by);
+            return;
+        }
+        try {
+            Path file = variables.stage(
+                    secrets.get(), UnitFile.read(manifest()).document().value(VARIABLES_KEY));
+            replace(
+                    YamlDocument.parse(text)
+                            .withValue(VARIABLES_KEY, 0, file.toString())
+                            .text(),
+                    by);
+        } catch (IOException e) {
+            variables.discard();
+            throw e;
+        }
+        variables.accept();
+    }
+
+    private void replace(String text, Attribution by) throws IOException {
         OwnedFiles.write(manifest(), OwnedFiles.PRIVATE, text);
-        keeper("replace").with(Map.of(Deployer.VARIABLE, by)).run();
+        service.unit().restart(by);
     }
 
     /** Fails unless the keeper can return to a release. */
@@ -164,15 +198,19 @@ public record ServiceReleases(LocalHost host, DeployedService service) {
         host.reply().output("complete");
     }
 
-    public void rollBack(String release, String former, String by) throws IOException {
+    public void rollBack(String release, String former, Attribution by) throws IOException {
         service.writeNote(PENDING, List.of("rollback " + release + " " + former));
-        returnTo(release, by);
+        service.variables().settle();
+        returnTo(release, false, by);
     }
 
-    /** Takes a change back. */
-    public void returnTo(String release, String by) throws IOException {
+    /** Takes a change back, and with {@code discardsSecrets} also the secrets that have come with it. */
+    public void returnTo(String release, boolean discardsSecrets, Attribution by) throws IOException {
+        if (discardsSecrets) {
+            service.variables().discard();
+        }
         keeper("rollback", release.equals(NONE) ? "--remove" : "--to=" + release)
-                .with(Map.of(Deployer.VARIABLE, by))
+                .with(by.variables())
                 .run();
     }
 
@@ -181,6 +219,7 @@ public record ServiceReleases(LocalHost host, DeployedService service) {
         if (Files.isDirectory(directory()) && !shared.equals(service.note(SHARED))) {
             service.writeNote(SHARED, shared);
         }
+        service.variables().settle();
         Files.deleteIfExists(service.ownFile(PENDING));
         deleteDrafts();
         for (String release : surplus) {

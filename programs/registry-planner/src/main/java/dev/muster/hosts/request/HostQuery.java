@@ -154,4 +154,40 @@ public sealed interface HostQuery extends HostRequest {
             context.held().requireLock();
         }
     }
+
+    /** {@code options} are those of {@code muster keeper logs}. */
+    record ReadLog(String service, List<String> options) implements HostQuery {
+        @Override
+        public void run(RequestContext context) throws IOException {
+            context.host().service(service).unit().printLog(options);
+        }
+    }
+
+    record ListReleases(String service) implements HostQuery {
+        @Override
+        public void run(RequestContext context) throws IOException {
+            context.host().service(service).unit().printHistory();
+        }
+    }
+
+    record ListEndpoints(String service) implements HostQuery {
+        @Override
+        public void run(RequestContext context) throws IOException {
+            context.host().service(service).unit().printEndpoints();
+        }
+    }
+
+    record FindBackup() implements HostQuery {
+        @Override
+        public void run(RequestContext context) throws IOException {
+            context.host().backups().printNewest();
+        }
+    }
+
+    record ReadBackup(String name) implements HostQuery {
+        @Override
+        public void run(RequestContext context) throws IOException {
+            context.host().backups().printContent(name);
+        }
+    }
 }

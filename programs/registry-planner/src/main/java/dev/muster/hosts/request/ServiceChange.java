@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.hosts.request;
 
+import dev.muster.host.control.Attribution;
 import dev.muster.hosts.local.PemFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 
 /** A request that changes one deployed service, and nothing else. */
 public sealed interface ServiceChange extends HostRequest {
@@ -36,24 +39,29 @@ public sealed interface ServiceChange extends HostRequest {
         }
     }
 
-    record Deploy(String service, String release, String former, String manifest, String by) implements ServiceChange {
+    /** Its input is the text of the secrets, if it has any. */
+    record Deploy(String service, String release, String former, String manifest, boolean hasSecrets, Attribution by)
+            implements ServiceChange {
         @Override
         public void run(RequestContext context) throws IOException {
-            context.host().service(service).releases().deploy(release, former, manifest, by);
+            Optional<String> secrets = hasSecrets
+                    ? Optional.of(new String(context.input().readAllBytes(), StandardCharsets.UTF_8))
+                    : Optional.empty();
+            context.host().service(service).releases().deploy(release, former, manifest, secrets, by);
         }
     }
 
-    record RollBack(String service, String release, String former, String by) implements ServiceChange {
+    record RollBack(String service, String release, String former, Attribution by) implements ServiceChange {
         @Override
         public void run(RequestContext context) throws IOException {
             context.host().service(service).releases().rollBack(release, former, by);
         }
     }
 
-    record ReturnTo(String service, String release, String by) implements ServiceChange {
+    record ReturnTo(String service, String release, boolean discardsSecrets, Attribution by) implements ServiceChange {
         @Override
         public void run(RequestContext context) throws IOException {
-            context.host().service(service).releases().returnTo(release, by);
+            context.host().service(service).releases().returnTo(release, discardsSecrets, by);
         }
     }
 
@@ -61,6 +69,20 @@ public sealed interface ServiceChange extends HostRequest {
         @Override
         public void run(RequestContext context) throws IOException {
             context.host().service(service).releases().finish(surplus, shared);
+        }
+    }
+
+    record RestartService(String service, Attribution by) implements ServiceChange {
+        @Override
+        public void run(RequestContext context) throws IOException {
+            context.host().service(service).unit().restart(by);
+        }
+    }
+
+    record RemoveService(String service, String user, boolean deletesData, Attribution by) implements ServiceChange {
+        @Override
+        public void run(RequestContext context) throws IOException {
+            context.host().service(service).remove(user, deletesData, by);
         }
     }
 }

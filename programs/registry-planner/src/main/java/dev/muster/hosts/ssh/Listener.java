@@ -10,5 +10,10 @@ public interface Listener {
         return true;
     }
 
+    /** Whether the output has no limit, as that of a log. Such a listener must keep no line. */
+    default boolean isUnbounded() {
+        return false;
+    }
+
     default void error(String line) {}
 }

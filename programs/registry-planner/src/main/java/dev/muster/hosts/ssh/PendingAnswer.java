@@ -34,7 +34,7 @@ final class PendingAnswer {
     /** Throws if the answer has become too large. */
     synchronized void output(String line) throws ProtocolException {
         outputChars += line.length() + 1;
-        if (outputChars > MAX_OUTPUT_CHARS) {
+        if (outputChars > MAX_OUTPUT_CHARS && !listener.isUnbounded()) {
             throw new ProtocolException("more than " + MAX_OUTPUT_CHARS + " characters");
         }
         if (listener.output(line)) {

@@ -11,4 +11,15 @@ public sealed interface Message extends Step {
 
     /** Ends the command with this exit code. */
     record Fail(int code, String text) implements Message {}
+
+    /** Records what a command for one service has done on a host, or would do in a dry run. {@code release} is empty if there is none. */
+    record Outcome(String host, Effect effect, String release) implements Message {}
+
+    /** What has happened to a service on a host. */
+    enum Effect {
+        CHANGED,
+        UNCHANGED,
+        UNKNOWN,
+        SKIPPED
+    }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.planner.step;
 
+import java.util.List;
+
 /** The last step of a plan. The planner gets the answers, and computes the rest of the command. */
 public sealed interface Question extends Step {
     /** Asks each host which of the nodes at these endpoints serve. */
@@ -38,4 +40,19 @@ public sealed interface Question extends Step {
 
     /** Returns one host to its former release after a failure, and answers whether that has succeeded. No dry run has this step. */
     record AskReturn(String former) implements Question {}
+
+    /** Runs the operator's command against the new instances of one host, and answers whether it has passed. No dry run has this step. */
+    record AskVerify(String release) implements Question {}
+
+    /** Replaces the processes of the service on one host, and answers whether that has succeeded. No dry run has this step. */
+    record AskRestart() implements Question {}
+
+    /** Removes the service from one host, and answers whether that has succeeded. No dry run has this step. */
+    record AskRemove(boolean deletesData) implements Question {}
+
+    /**
+     * Ends the access of the service, and answers with {@code complete}; or with {@code runs} if the registry knows a unit of it at a
+     * keeper other than these. No dry run has this step.
+     */
+    record AskDismiss(String endpoints, List<String> keepers) implements Question {}
 }

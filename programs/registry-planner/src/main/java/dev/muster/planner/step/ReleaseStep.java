@@ -3,7 +3,7 @@ package dev.muster.planner.step;
 
 import java.util.List;
 
-/** Prepares or completes a deployment or a rollback. */
+/** Prepares or completes a command for one service. */
 public sealed interface ReleaseStep extends Change {
     /** Takes a lock, and holds it until the command ends. */
     record Lock(String name) implements ReleaseStep {
@@ -28,8 +28,19 @@ public sealed interface ReleaseStep extends Change {
         }
     }
 
-    /** Notes in the directory of certificates that the certificate with this name belongs to the service. */
-    record NoteService(String name) implements ReleaseStep {}
+    /** Creates an empty file in the directory of certificates. */
+    record CreateNote(String file) implements ReleaseStep {}
+
+    /** Deletes files in the directory of certificates, in this order. */
+    record DeleteLocalFiles(List<String> files) implements ReleaseStep {
+        @Override
+        public String describe(String hosts) {
+            return "delete " + String.join(" ", files) + " from the directory of certificates";
+        }
+    }
+
+    /** Ends the command unless the operator agrees that the data of the service on these hosts is deleted. */
+    record ConfirmDeletion(String directory) implements ReleaseStep {}
 
     record PrepareService(String user) implements ReleaseStep {
         @Override

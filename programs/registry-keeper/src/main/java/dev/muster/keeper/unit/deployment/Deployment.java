@@ -116,7 +116,8 @@ public final class Deployment {
                 IncidentType.DEPLOYMENT_STARTED,
                 name,
                 "a new process" + version(target)
-                        + (old.phase() == Phase.DOWN ? " is started" : " replaces " + describe(old))));
+                        + (old.phase() == Phase.DOWN ? " is started" : " replaces " + describe(old))
+                        + options.attribution().suffix()));
         Stage first = options.isPrepared() || target.launch().before().isEmpty() ? Stage.WAITING : Stage.PREPARING;
         return new Deployment(new Stored(name, target.source(), options, first, 0, 0, ""), target, processes, actions);
     }
@@ -343,7 +344,7 @@ public final class Deployment {
         actions.accept(new Action.RecordIncident(
                 outcome == Stage.SUCCEEDED ? IncidentType.DEPLOYMENT_SUCCEEDED : IncidentType.DEPLOYMENT_FAILED,
                 name,
-                report));
+                report + options.attribution().suffix()));
     }
 
     private static boolean hasLasted(UnitProcess process, Duration length, Instant now) {

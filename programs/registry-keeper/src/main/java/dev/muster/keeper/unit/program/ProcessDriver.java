@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit.program;
 
-import dev.muster.keeper.manifest.EnvironmentFile;
+import dev.muster.config.VariableParser;
 import dev.muster.keeper.manifest.ProgramFiles;
 import dev.muster.keeper.manifest.Template;
 import dev.muster.keeper.memory.WatchMark;
@@ -112,7 +112,7 @@ public final class ProcessDriver {
         process.launching(
                 pidFile.isPresent() ? pidFile.get().beforeLaunch() : PidFile.Launch.UNKNOWN,
                 WatchMark.atEndOf(context.log(process.manifest().unit(), process.slot())),
-                EnvironmentFile.digest(environment.get().variables()));
+                VariableParser.digest(environment.get().variables()));
     }
 
     /** Starts the program. The future completes when that ends. */

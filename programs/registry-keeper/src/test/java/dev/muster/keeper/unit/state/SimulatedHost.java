@@ -4,6 +4,7 @@ package dev.muster.keeper.unit.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
+import dev.muster.host.control.Attribution;
 import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.ManifestParser;
@@ -115,7 +116,8 @@ final class SimulatedHost {
     /** Changes the file, and deploys it. */
     void deploy(boolean isForced, String... lines) {
         manifest = ManifestParser.parse(lines);
-        var unused = machine.deployments().begin(manifest, new DeploymentOptions(isForced, false, false), now);
+        var unused = machine.deployments()
+                .begin(manifest, new DeploymentOptions(isForced, false, false, Attribution.NONE), now);
     }
 
     /** Whether callers reach a process that has the listed version. */

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.rollout;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+
+/**
+ * Samples the ports of a process that is not ready. A finding counts only if two samples agree, because each program opens its ports
+ * shortly before its probe passes. Thread-safe.
+ */
+public final class UnreadyPorts {
+    private static final Duration INTERVAL = Duration.ofSeconds(3);
+
+    private final InstantSource clock;
+
+    private Instant sampled = Instant.EPOCH;
+    private long pid;
+    private String last = "";
+    private String confirmed = "";
+
+    public UnreadyPorts(InstantSource clock) {
+        this.clock = clock;
+    }
+
+    /** Returns the finding as a sentence, or an empty text. Clients poll often, so most calls read nothing. */
+    public synchronized String describe(ActualPorts process) {
+        Instant now = clock.instant();
+        if (process.pid() != pid || Duration.between(sampled, now).abs().compareTo(INTERVAL) >= 0) {
+            String finding = process.describeUnready();
+            confirmed = process.pid() == pid && finding.equals(last) ? finding : "";
+            sampled = now;
+            pid = process.pid();
+            last = finding;
+        }
+        return confirmed;
+    }
+}

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.hosts.local;
+
+import com.google.gson.JsonParser;
+import dev.muster.host.control.Attribution;
+import dev.muster.host.control.Request;
+import dev.muster.host.control.UnitStatus;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** The unit of a service on this host, or its copies, as the commands of the keeper show them. */
+public record ServiceUnit(LocalHost host, String name) {
+    private static final int ENDPOINTS_CELL = 2;
+
+    private Command keeper(String command) throws IOException {
+        return host.muster().command("keeper", command, name);
+    }
+
+    /** Replaces each process by one of the manifest's file. */
+    public void restart(Attribution by) throws IOException {
+        keeper("replace").with(by.variables()).run();
+    }
+
+    /** Prints the log, in which the keeper's command hides secrets. {@code options} are those of that command. */
+    public void printLog(List<String> options) throws IOException {
+        keeper("logs").and(options).run();
+    }
+
+    /** Prints the releases as JSON. */
+    public void printHistory() throws IOException {
+        keeper("history").and(List.of("--write-out", "json")).run();
+    }
+
+    /** Prints a line for each copy with its endpoints in the registry, as {@code NAME=PROTOCOL://HOST:PORT,...}. */
+    public void printEndpoints() throws IOException {
+        String json = String.join(
+                "\n",
+                host.muster().command("keeper", "ps", "--write-out", "json").lines());
+        for (UnitStatus unit : Request.Ps.PLAIN
+                .readAnswer(JsonParser.parseString(json).getAsJsonObject())
+                .units()) {
+            if (isCopy(unit.unit()) && unit.instance().isPresent()) {
+                host.reply().output(endpointsOf(unit.instance().get()));
+            }
+        }
+    }
+
+    private boolean isCopy(String unit) {
+        return unit.equals(name)
+                || (unit.matches(Pattern.quote(name) + "-[0-9]+") && !Files.exists(UnitFile.pathOf(host, unit)));
+    }
+
+    private String endpointsOf(UnitStatus.Instance instance) throws IOException {
+        return host
+                .muster()
+                .asKeeper(
+                        "services",
+                        "get",
+                        instance.service(),
+                        "--namespace=" + instance.namespace(),
+                        "--write-out",
+                        "simple")
+                .result()
+                .rows()
+                .stream()
+                .filter(cells -> cells.size() > ENDPOINTS_CELL && cells.get(0).equalsIgnoreCase(instance.id()))
+                .map(cells -> cells.get(ENDPOINTS_CELL))
+                .findFirst()
+                .orElseThrow(() -> new RequestFailure("the registry does not list the instance " + instance.id()));
+    }
+}

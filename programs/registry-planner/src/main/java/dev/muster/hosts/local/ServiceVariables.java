@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.hosts.local;
+
+import dev.muster.config.VariableParser;
+import dev.muster.files.DurableFile;
+import dev.muster.host.layout.HostFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The variables of a deployed service on this host: the way to the registry, and its secrets. Only root can read the files.
+ *
+ * <p>A manifest names one of two files, which have the same content except during a deployment with secrets. That deployment stages the
+ * new secrets in the file that the running manifest does not name. So a crash or reboot starts each manifest with its own secrets. At
+ * the end of the command, both files get the secrets that apply, so each earlier release gets them at a rollback.
+ */
+record ServiceVariables(LocalHost host, DeployedService service) {
+    static final String FIRST = "environment";
+
+    private static final String SECOND = "environment.2";
+
+    /** The secrets of the last completed command. */
+    private static final String SECRETS = "secrets";
+
+    private static final String STAGED_SECRETS = "secrets.new";
+
+    /** The note with the file that has the staged secrets, and then with {@link #ACCEPTED} if the unit has become ready with them. */
+    private static final String STAGE = "stage";
+
+    private static final String ACCEPTED = "accepted";
+    private static final int HTTP_PORT_OFFSET = 2;
+
+    /** Returns the digest of the secrets that apply; empty if there are none. */
+    String digest() throws IOException {
+        return digestOf(read(isAccepted() ? STAGED_SECRETS : SECRETS));
+    }
+
+    /** Puts new secrets beside those that apply, and returns the file that the new manifest has to name. */
+    Path stage(String secrets, String fileOfManifest) throws IOException {
+        if (isAccepted() && !digest().equals(digestOf(secrets))) {
+            settle();
+        }
+        // After an interrupted failure, the manifest's file names the staged variables, although the keeper does not
+        // use it.
+        String file = service.note(STAGE).stream()
+                .findFirst()
+                .orElse(service.ownFile(FIRST).toString().equals(fileOfManifest) ? SECOND : FIRST);
+        service.writeNote(STAGE, List.of(file));
+        OwnedFiles.write(service.ownFile(STAGED_SECRETS), OwnedFiles.PRIVATE, secrets);
+        write();
+        return service.ownFile(file);
+    }
+
+    /** Notes that the unit has become ready with the staged secrets. */
+    void accept() throws IOException {
+        service.writeNote(STAGE, List.of(service.note(STAGE).get(0), ACCEPTED));
+    }
+
+    /** Returns to the secrets of the last completed command. A running process keeps its own ones until it is replaced. */
+    void discard() throws IOException {
+        DurableFile.delete(service.ownFile(STAGED_SECRETS));
+        write();
+    }
+
+    /** Keeps the staged secrets if they were accepted, and discards them otherwise. */
+    void settle() throws IOException {
+        if (service.note(STAGE).isEmpty()) {
+            return;
+        }
+        if (isAccepted()) {
+            DurableFile.move(service.ownFile(STAGED_SECRETS), service.ownFile(SECRETS));
+        }
+        discard();
+        DurableFile.delete(service.ownFile(STAGE));
+    }
+
+    private boolean isAccepted() throws IOException {
+        return service.note(STAGE).contains(ACCEPTED) && Files.exists(service.ownFile(STAGED_SECRETS));
+    }
+
+    /** Brings the files up to date. */
+    void write() throws IOException {
+        String registry = String.join("\n", registryVariables()) + "\n";
+        for (String name : List.of(FIRST, SECOND)) {
+            Path file = service.ownFile(name);
+            boolean isStaged = service.note(STAGE).contains(name) && Files.exists(service.ownFile(STAGED_SECRETS));
+            String text = registry + read(isStaged ? STAGED_SECRETS : SECRETS);
+            if ((name.equals(FIRST) || isStaged || Files.exists(file)) && !text.equals(read(name))) {
+                OwnedFiles.write(file, OwnedFiles.PRIVATE, text);
+            }
+        }
+    }
+
+    /** Returns the variables from which the starter and the clients find the registry. */
+    private List<String> registryVariables() throws IOException {
+        String endpoints = host.variables().endpoints();
+        List<String> lines = new ArrayList<>(List.of(
+                "MUSTER_ENDPOINTS=" + endpoints,
+                "MUSTER_HTTP_ENDPOINTS="
+                        + Pattern.compile(":(\\d{1,5})(?=[, ]|$)")
+                                .matcher(endpoints.strip())
+                                .replaceAll(port -> ":" + (Integer.parseInt(port.group(1)) + HTTP_PORT_OFFSET))
+                                .replaceAll("[, ]+", ",")));
+        if (host.system().has(HostFile.AUTHORITIES)) {
+            Stream.of("MUSTER_CACERT=", "MUSTER_TLS_CA=")
+                    .forEach(variable -> lines.add(variable + host.path(HostFile.AUTHORITIES)));
+            Stream.of("MUSTER_CERT=", "MUSTER_TLS_CERT=")
+                    .forEach(variable -> lines.add(variable + service.ownFile(PemFiles.CERTIFICATE)));
+            Stream.of("MUSTER_KEY=", "MUSTER_TLS_KEY=")
+                    .forEach(variable -> lines.add(variable + service.ownFile(PemFiles.KEY)));
+        }
+        return lines;
+    }
+
+    private String read(String name) throws IOException {
+        return OwnedFiles.read(service.ownFile(name));
+    }
+
+    private static String digestOf(String secrets) throws IOException {
+        return VariableParser.digest(VariableParser.parse(secrets).variables());
+    }
+}
