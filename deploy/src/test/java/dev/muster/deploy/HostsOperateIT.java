@@ -34,6 +34,8 @@ final class HostsOperateIT {
     private static final Path JAR = PROJECT.resolve("integrations/tests/spring-jpa/web/target/tickets-executable.jar");
     private static final Map<String, String> HOSTS =
             Map.of("alpha", "10.77.0.1", "delta", "10.77.0.4", "epsilon", "10.77.0.5");
+    private static final String CALL =
+            "curl --noproxy '*' -s -o /dev/null --max-time 20 -w '%{http_code} %{time_total}\\n' http://10.77.0.1/count";
     private static final String DATABASE = "jdbc:h2:tcp://10.77.0.254/./tickets";
 
     @TempDir
@@ -77,10 +79,10 @@ final class HostsOperateIT {
         startDatabase();
         operate(Manual.commands("deploy-jar.md", "Deploy").get(0).replace("delta,epsilon", "ops@delta,ops@epsilon"));
         startNginx();
-        start("""
-                until curl --noproxy '*' -fs -o /dev/null http://10.77.0.1/count; do sleep 0.1; done
-                while :; do curl --noproxy '*' -s -o /dev/null --max-time 20 -w '%{http_code} %{time_total}\\n' http://10.77.0.1/count >>calls; sleep 0.1; done
-                """);
+        await("the route")
+                .atMost(RackCluster.SOON)
+                .until(() -> shell(CALL).text().startsWith("200 "));
+        Process caller = start("while :; do " + CALL + " >>calls; sleep 0.1; done");
 
         assertThat(operate("muster logs tickets"))
                 .contains("delta | ", "epsilon | ", "Started TicketsApplication")
@@ -98,7 +100,9 @@ final class HostsOperateIT {
         assertThat(operate("muster logs tickets --failed --hosts ops@delta"))
                 .contains("Wrong user name or password")
                 .doesNotContain("wrong-password");
-        assertThat(calls()).hasSizeGreaterThan(300).allMatch(call -> call.startsWith("200 "));
+        List<String> calls = Files.readAllLines(folder.resolve("calls"));
+        kill(caller);
+        assertThat(calls).hasSizeGreaterThan(300).allMatch(call -> call.startsWith("200 "));
 
         powerCutOfOneHostFailsNoLaterRequest();
         rack.cutPower("delta");
@@ -163,22 +167,16 @@ final class HostsOperateIT {
                 """);
     }
 
-    /** The first call that ends after the cut may have begun before it. */
+    /** The cable goes first. Otherwise the host would close its connections, which one without power does not. */
     private void powerCutOfOneHostFailsNoLaterRequest() throws Exception {
-        // The hosts die one process at a time, and so refuse connections for a moment. A real one is silent at once.
-        operate("ip link set epsilon nomaster");
-        int before = calls().size();
+        String calls = operate("ip link set epsilon nomaster; for call in {1..150}; do " + CALL + "; sleep 0.1; done");
         rack.cutPower("epsilon");
-        await("further calls").atMost(RackCluster.SOON).until(() -> calls().size() > before + 100);
 
-        assertThat(calls().stream().skip(before + 1))
+        assertThat(calls.lines())
+                .hasSize(150)
                 .allMatch(call -> call.startsWith("200 "))
                 .as("nginx has tried the silent host")
                 .anyMatch(call -> call.startsWith("200 1."));
-    }
-
-    private List<String> calls() throws IOException {
-        return Files.readAllLines(folder.resolve("calls"));
     }
 
     @Test
