@@ -63,6 +63,7 @@ final class DevMode {
     private void startChecker(String launcher, HostPort node) {
         ProcessBuilder shell = new ProcessBuilder(
                         "bash",
+                        "--norc",
                         "-c",
                         UNTIL_NODE_ENDS,
                         "muster-dev",

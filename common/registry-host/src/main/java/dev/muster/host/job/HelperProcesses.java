@@ -17,9 +17,9 @@ final class HelperProcesses {
 
     private HelperProcesses() {}
 
-    /** Returns the command that runs a script. With {@code -p}, bash ignores the start-up file and the options in the environment. */
+    /** Returns the command that runs a script. With {@code -p}, bash ignores the start-up file and the options in the environment. Without {@code --norc}, it would read {@code .bashrc} in a command of ssh. */
     static List<String> bash(String script, String name, List<String> arguments) {
-        return Stream.concat(Stream.of("bash", "-pc", script, name), arguments.stream())
+        return Stream.concat(Stream.of("bash", "--norc", "-pc", script, name), arguments.stream())
                 .toList();
     }
 
