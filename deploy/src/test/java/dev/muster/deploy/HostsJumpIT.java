@@ -49,7 +49,7 @@ final class HostsJumpIT {
                     .isZero();
         }
         rack.connectThrough("jump");
-        // Otherwise the node and the holder of the lock would get a fiftieth of a CPU, and the lock would expire.
+        // Otherwise the node would get a fiftieth of a CPU, which no real host has.
         rack.shareCpu(HOSTS.subList(1, HOSTS.size()));
         assertThat(rack.on("h30", "echo \"$SSH_CONNECTION\"").text()).contains("Welcome10.77.0.100 ");
 

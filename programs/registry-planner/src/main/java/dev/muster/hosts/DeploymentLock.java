@@ -34,7 +34,9 @@ record DeploymentLock(StepContext context, String service, String host) {
 
     /** Ends the command unless the host confirms that it still has the lock. */
     void require() {
-        if (context.hosts().ask(host, new HostQuery.CheckLock()).hasFailed()) {
+        Answer answer = context.hosts().ask(host, new HostQuery.CheckLock());
+        if (answer.hasFailed()) {
+            context.terminal().printError(host + ": " + answer.errorText());
             throw new Failure(
                     Failure.INCOMPLETE,
                     "the lock of " + service

@@ -23,6 +23,9 @@ public final class HeldResources implements AutoCloseable {
     private final List<ServerSocket> ports = new ArrayList<>();
     private Optional<Process> lockHolder = Optional.empty();
 
+    /** The last line that the holder has printed since it got the lock. It says why the lock is lost. */
+    private volatile String lastMessage = "its holder has ended";
+
     /** Opens the ports of a node that does not run yet, so that other hosts can test their connections. */
     public void listen(LocalHost host, List<String> endpoints) throws IOException {
         try {
@@ -71,7 +74,8 @@ public final class HeldResources implements AutoCloseable {
                 line.isPresent();
                 line = Lines.next(holder.getInputStream())) {
             if (line.get().equals(LOCKED)) {
-                var unused = Command.background(() -> Lines.read(holder.getInputStream(), ignored -> {}));
+                var unused =
+                        Command.background(() -> Lines.read(holder.getInputStream(), message -> lastMessage = message));
                 return;
             }
             host.reply().error(line.get());
@@ -82,7 +86,7 @@ public final class HeldResources implements AutoCloseable {
     /** Fails unless the lock has been held since {@link #lock}. */
     public synchronized void requireLock() throws RequestFailure {
         if (lockHolder.filter(Process::isAlive).isEmpty()) {
-            throw new RequestFailure("the lock is lost");
+            throw new RequestFailure(lastMessage);
         }
     }
 
