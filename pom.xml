@@ -112,6 +112,7 @@
     <!-- The libraries for users set this to false. PublishedModulesTest compares them with the documentation. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <flatten.skip>${maven.deploy.skip}</flatten.skip>
+    <maven.source.skip>${maven.deploy.skip}</maven.source.skip>
 
     <!-- Which tests run: an expression of JUnit tags, see docs/internals/testing.md. -->
     <test.tags>none()</test.tags>
@@ -560,6 +561,19 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-source-plugin</artifactId>
+        <version>3.4.0</version>
+        <executions>
+          <execution>
+            <id>sources</id>
+            <goals>
+              <goal>jar-no-fork</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 
@@ -602,24 +616,10 @@
       <id>publish</id>
       <properties>
         <altDeploymentRepository>muster::file:${maven.multiModuleProjectDirectory}/target/repository</altDeploymentRepository>
-        <maven.source.skip>${maven.deploy.skip}</maven.source.skip>
         <maven.javadoc.skip>${maven.deploy.skip}</maven.javadoc.skip>
       </properties>
       <build>
         <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
-            <executions>
-              <execution>
-                <id>sources</id>
-                <goals>
-                  <goal>jar-no-fork</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The Java client and the small libraries on top of it, as a Maven repository in the folder of the distribution. -->
+<!-- The Java client and the small libraries on top of it, with their sources, as a Maven repository in the folder of the distribution. -->
 <assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 https://maven.apache.org/xsd/assembly-2.2.0.xsd">
   <id>libraries</id>
   <formats>
@@ -12,12 +12,20 @@
       <outputDirectory>integrations/maven/dev/muster/muster-client/${project.version}</outputDirectory>
     </file>
     <file>
+      <source>../integrations/muster-client/target/muster-client-${project.version}-sources.jar</source>
+      <outputDirectory>integrations/maven/dev/muster/muster-client/${project.version}</outputDirectory>
+    </file>
+    <file>
       <source>../integrations/muster-client/target/.flattened-pom.xml</source>
       <outputDirectory>integrations/maven/dev/muster/muster-client/${project.version}</outputDirectory>
       <destName>muster-client-${project.version}.pom</destName>
     </file>
     <file>
       <source>../integrations/muster-spring-boot-starter/target/muster-spring-boot-starter-${project.version}.jar</source>
+      <outputDirectory>integrations/maven/dev/muster/muster-spring-boot-starter/${project.version}</outputDirectory>
+    </file>
+    <file>
+      <source>../integrations/muster-spring-boot-starter/target/muster-spring-boot-starter-${project.version}-sources.jar</source>
       <outputDirectory>integrations/maven/dev/muster/muster-spring-boot-starter/${project.version}</outputDirectory>
     </file>
     <file>
@@ -66,6 +74,10 @@
       <outputDirectory>integrations/maven/dev/muster/muster-grpc/${project.version}</outputDirectory>
     </file>
     <file>
+      <source>../integrations/muster-grpc/target/muster-grpc-${project.version}-sources.jar</source>
+      <outputDirectory>integrations/maven/dev/muster/muster-grpc/${project.version}</outputDirectory>
+    </file>
+    <file>
       <source>../integrations/muster-grpc/target/.flattened-pom.xml</source>
       <outputDirectory>integrations/maven/dev/muster/muster-grpc/${project.version}</outputDirectory>
       <destName>muster-grpc-${project.version}.pom</destName>
@@ -84,12 +96,20 @@
       <outputDirectory>integrations/maven/dev/muster/muster-shedlock/${project.version}</outputDirectory>
     </file>
     <file>
+      <source>../integrations/muster-shedlock/target/muster-shedlock-${project.version}-sources.jar</source>
+      <outputDirectory>integrations/maven/dev/muster/muster-shedlock/${project.version}</outputDirectory>
+    </file>
+    <file>
       <source>../integrations/muster-shedlock/target/.flattened-pom.xml</source>
       <outputDirectory>integrations/maven/dev/muster/muster-shedlock/${project.version}</outputDirectory>
       <destName>muster-shedlock-${project.version}.pom</destName>
     </file>
     <file>
       <source>../integrations/muster-spring-integration/target/muster-spring-integration-${project.version}.jar</source>
+      <outputDirectory>integrations/maven/dev/muster/muster-spring-integration/${project.version}</outputDirectory>
+    </file>
+    <file>
+      <source>../integrations/muster-spring-integration/target/muster-spring-integration-${project.version}-sources.jar</source>
       <outputDirectory>integrations/maven/dev/muster/muster-spring-integration/${project.version}</outputDirectory>
     </file>
     <file>

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -105,6 +106,14 @@ final class DistributionIT {
             String artifact = needed.remove();
             String file = "integrations/maven/dev/muster/%1$s/%2$s/%1$s-%2$s".formatted(artifact, version);
             assertThat(HOME.resolve(file + ".jar")).isRegularFile();
+            if (artifact.matches("muster-(client|grpc|shedlock|spring-boot-starter|spring-integration)")) {
+                try (ZipFile sources =
+                        new ZipFile(HOME.resolve(file + "-sources.jar").toFile())) {
+                    assertThat(sources.stream())
+                            .as(artifact)
+                            .anyMatch(entry -> entry.getName().endsWith(".java"));
+                }
+            }
             dependency
                     .matcher(Files.readString(HOME.resolve(file + ".pom")))
                     .results()
