@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /** Changes the operator's directory of certificates, and gives hosts theirs. */
 record CertificateSteps(StepContext context) {
 
-    /** Nodes read their certificates again for the first connection after 5 s. */
+    /** A node reloads its certificates when a connection opens at least 5 s after its last check. */
     private static final Duration RELOAD_TIME = Duration.ofSeconds(6);
 
     /** Runs a command of {@code muster tls} on the directory. */
@@ -50,7 +50,7 @@ record CertificateSteps(StepContext context) {
         run(tls, "add", context.cluster().clientCertificates());
     }
 
-    /** Creates a lost directory anew, which also trusts the former authorities. It appears only when it is complete. */
+    /** Recreates a lost directory of certificates atomically. The new one also trusts the former CAs. */
     void replaceDirectory(String nodes, List<String> formerAuthorities) throws IOException, InterruptedException {
         TlsDirectory draft = new TlsDirectory(Path.of(context.tls().path() + ".new"));
         DurableFile.deleteFolder(draft.path());
@@ -71,7 +71,7 @@ record CertificateSteps(StepContext context) {
         context.hosts().everywhere(targets, host -> Call.of(new HostChange.InstallCertificates(files.apply(host))));
     }
 
-    /** Lets the time pass after which all nodes use new files. No node tells when it does. */
+    /** Waits until all nodes have reloaded their certificates. The wait is fixed, because a node does not report a reload. */
     void awaitReload() throws InterruptedException {
         TimeUnit.SECONDS.sleep(RELOAD_TIME.toSeconds());
     }

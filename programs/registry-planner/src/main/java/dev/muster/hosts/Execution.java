@@ -98,7 +98,7 @@ final class Execution {
         }
     }
 
-    /** A fact in an unexpected form, such as a text for a number, makes the planner throw. */
+    /** Returns the next steps. Reports an exception of the planner as a failure, because a host can cause one with a malformed fact. */
     private static List<HostStep> nextPlan(Planning planning, boolean hasBegun) {
         try {
             return planning.nextSteps();

@@ -38,7 +38,8 @@ final class NetworkSteps {
                 endpoints,
                 "(expected: each host can connect to ports " + port + " and " + (port + 1)
                         + " of each host); check the firewalls");
-        // The nodes need these ports. A host whose connection has ended has closed them, too.
+        // Closes the test listeners, because the nodes need their ports. A failure is harmless: a host closes them when
+        // its connection ends.
         var unused = context.hosts().together(listeners, new HostQuery.StopListening());
         listeners = List.of();
         context.terminal().refuse(problems);

@@ -132,8 +132,7 @@ final class NodeSteps {
     }
 
     /**
-     * Waits for a state of the cluster, as a command of {@code muster tour} observes it on one of the targets. If a host cannot confirm
-     * it, the next one is asked: one that does not see a node says nothing about that node.
+     * Waits for a state of the cluster, as a command of {@code muster tour} observes it on one of the targets. If a host cannot confirm it, the next one is asked, because the first may only lack a connection to a node.
      */
     private boolean observe(List<String> targets, String... command) {
         long deadline = System.nanoTime() + context.arguments().timeout().toNanos();

@@ -97,7 +97,7 @@ final class Terminal {
         return Failure.refused("nothing was started or stopped");
     }
 
-    /** ssh ends its own messages with a carriage return. */
+    /** Replaces control characters by spaces, and removes the carriage return with which ssh ends its messages. */
     private static String harmless(String text) {
         return CONTROL.matcher(text.replace("\r", "")).replaceAll(" ");
     }

@@ -33,7 +33,7 @@ record Accounts(LocalHost host) {
         return group(name).orElseThrow(() -> new RequestFailure("there is no group " + name));
     }
 
-    /** Whether a file, or the one to which it leads, belongs to this user. */
+    /** Whether a file, or the target of a symbolic link, belongs to this user. */
     boolean owns(String name, Path file) throws IOException {
         return Files.exists(file) && user(name).map(User::id).equals(Optional.of(OwnedFiles.ownerOf(file)));
     }
@@ -61,9 +61,9 @@ record Accounts(LocalHost host) {
         return host.command("runuser", "-u", user, "--").and(List.of(words));
     }
 
-    /** Sends SIGTERM with the rights of a user who may have chosen the number. */
+    /** Sends SIGTERM as this user, not as root, because the user may have written the process id. */
     Command terminateAs(String user, long pid) {
-        // Only the shell has this command on each host.
+        // Uses the shell's built-in kill, because a host may lack the program.
         return as(user, "sh", "-c", "kill \"$0\"", pid);
     }
 

@@ -69,7 +69,7 @@ public record BackupUnits(LocalHost host) {
         }
     }
 
-    /** The backup program of an older release may not understand the data of a newer one. A stopped unit stays stopped. */
+    /** Restarts the backup units, because the program of an older release may not understand the data of a newer one. A stopped unit stays stopped. */
     public void restart() throws IOException {
         Command.Result states =
                 host.muster().command("keeper", "ps", "--write-out", "simple").result();

@@ -21,7 +21,7 @@ public record Certificates(LocalHost host) {
     private static final Ownership SHARED_DIRECTORY = new Ownership(Ownership.ROOT, Ownership.SERVICES, 0750);
     private static final Ownership SHARED_FILE = new Ownership(Ownership.ROOT, Ownership.SERVICES, 0640);
 
-    /** Installs some or all of them in place of older ones. Running processes use the new ones for new connections. */
+    /** Installs these certificates and keys in place of older ones. Running processes use the new ones for new connections. */
     public void install(PemFiles files) throws IOException {
         Path directory = host.path(HostFile.TLS);
         boolean hasOwnUsers = host.system().hasOwnUsers();
@@ -61,8 +61,7 @@ public record Certificates(LocalHost host) {
     }
 
     /**
-     * Prepares the directory for all users being able to enter it. Until then only the group of the services could, so a file that anybody
-     * may read is given to that group.
+     * Restricts each world-readable file in the TLS directory to the group of the services. Call this before the directory is opened to all users, because until then only its mode has protected these files.
      */
     void restrictToServices() throws IOException {
         Path directory = host.path(HostFile.TLS);
@@ -80,7 +79,7 @@ public record Certificates(LocalHost host) {
     }
 
     /**
-     * Takes the keys of the node, of former nodes and of the backups from the services.
+     * Makes the keys of the node, of former nodes and of the backups unreadable for services.
      *
      * @param secrets the files that the backups have used
      */

@@ -40,7 +40,7 @@ public record DeployedService(LocalHost host, String name) {
                 .toList();
     }
 
-    /** Follows a change of the nodes. A service gets the new variables with its next process. */
+    /** Rewrites the variables of all services after a change of the nodes. A service gets the new variables with its next process. */
     static void updateAllVariables(LocalHost host) throws IOException {
         for (DeployedService service : withFile(host, ServiceVariables.FIRST)) {
             service.variables().write();
@@ -71,7 +71,7 @@ public record DeployedService(LocalHost host, String name) {
         return ownDirectory().resolve(file);
     }
 
-    /** The comment of an account tells it from a foreign one. */
+    /** Returns the comment field of the account, which marks it as created for this service. */
     private String comment() {
         return "Muster service " + name;
     }
@@ -144,7 +144,7 @@ public record DeployedService(LocalHost host, String name) {
                 .runSilently();
     }
 
-    /** Running processes use the new files for new connections. The certificate comes last, because it shows that the key is there. */
+    /** Installs the certificate and the key. Running processes use them for new connections. The certificate comes last, because it shows that the key is there. */
     public void installCertificate(PemFiles files) throws IOException {
         List<String> names = List.of(PemFiles.KEY, PemFiles.CERTIFICATE);
         List<Path> drafts = new ArrayList<>();

@@ -11,8 +11,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Gives a directory that the services could write to another user. They may change its content meanwhile, so the work inside is left to
- * GNU chown and find, which follow no link that appears, or is done with the rights of the new owner.
+ * Changes the owner of a directory that services can write. A service could swap a file for a symbolic link meanwhile, so the content is changed only by GNU chown and find, which do not follow links, or with the rights of the new owner.
  */
 record DirectoryHandover(LocalHost host) {
     /** The root of a disk has this directory, which belongs to root. */
@@ -26,7 +25,7 @@ record DirectoryHandover(LocalHost host) {
         }
     }
 
-    /** Gives the directory with its content to a user, and to nobody else. Takes no file that has another name and owner elsewhere. */
+    /** Makes a user the owner of the directory and its content, and removes the access of all others. Does not take over a hard link to a file of another user. */
     void give(Path directory, String user) throws IOException {
         host.files().createDirectory(directory, Ownership.of(user, 0700));
         if (entriesOf(directory).isEmpty()) {

@@ -18,7 +18,7 @@ public record ExposedTokens(LocalHost host) {
         return host.path(HostFile.EXPOSED_TOKENS);
     }
 
-    /** Keeps the token in a file. Reads it with the rights of the services, because it may be a link of theirs. */
+    /** Records the token in this file for revocation. Reads it as the user of the services, who may have replaced it by a symbolic link. */
     void noteFile(String file) throws IOException {
         if (!file.isEmpty()) {
             note(String.join(

@@ -58,7 +58,7 @@ public final class HeldResources implements AutoCloseable {
 
     /** Takes a lock of the cluster, or fails with the exit code of {@code muster lock}. */
     public void lock(LocalHost host, String name) throws IOException {
-        // The command repeats its input when it has the lock, and ends with that input, also if this program is killed.
+        // "cat" echoes a line once the lock is held. It exits when its input closes, also if this program is killed.
         Process holder = host.muster()
                 .command("lock", "--wait", "10s", name, "--", "cat")
                 .with(Map.of(KeeperVariables.ENDPOINTS, host.variables().endpoints()))

@@ -187,7 +187,7 @@ public record Installation(LocalHost host) {
         host.command("rm", "-rf", "--", tree).runSilently();
     }
 
-    /** Only warns, because programs may still run from such a release, and this program has no copy of it. */
+    /** Warns of each release that other users can change. It is not replaced, because programs may run from it, and this program has no copy. */
     private void warnOfForeignReleases() throws IOException {
         for (Path release : OwnedFiles.list(host.system().path("opt"), "muster-[0-9]*")) {
             if (Files.exists(release.resolve("bin/muster"))
@@ -239,7 +239,7 @@ public record Installation(LocalHost host) {
         }
     }
 
-    /** A node may run meanwhile, so the training is the last to get a CPU, and the first to end if memory runs out. */
+    /** Creates the AOT cache. A node may run meanwhile, so this has the lowest CPU priority, and is the first choice of the OOM killer. */
     public void createAotCache() throws IOException {
         Path launcher = launcherForRoot(programs());
         // Only the process itself can set this before it has children.

@@ -106,7 +106,7 @@ public record KeeperControl(LocalHost host) {
         host.reply().output("the keeper is started");
     }
 
-    /** The keeper would inherit pipes, and keep them open. */
+    /** Runs the start script without pipes, because the keeper would inherit them and keep them open. */
     private void runStartScript() throws IOException {
         Path script = host.path(HostFile.START_SCRIPT);
         int code = host.command(script)
@@ -199,7 +199,7 @@ public record KeeperControl(LocalHost host) {
         }
     }
 
-    /** A host that was removed while it did not answer has a keeper whose connection still has the revoked certificate. */
+    /** Whether the keeper is still connected with a revoked certificate. That happens on a host that was removed while it did not answer. */
     private boolean usesFormerCertificate() throws IOException {
         return OwnedFiles.isNewer(host.path(HostFile.KEEPER_CERTIFICATE), pidFile()) && !isListed();
     }

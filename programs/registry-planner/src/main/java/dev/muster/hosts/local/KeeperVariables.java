@@ -75,7 +75,7 @@ record KeeperVariables(LocalHost host) {
         }
     }
 
-    /** Takes the tokens and the shared certificate from the keeper, and the file from the services. */
+    /** Removes the tokens and the shared certificate from the variables of the keeper, and makes their file unreadable for services. */
     void removeCredentials() throws IOException {
         String note = "# The certificate of the keeper is in tls/environment.\n";
         String rest =

@@ -21,7 +21,7 @@ record MusterCommands(LocalHost host) {
                 .with(keeperCertificate());
     }
 
-    /** If TLS was set up by hand, there is only the certificate of the node. That is enough to read the status of the cluster. */
+    /** Returns the variables that name the keeper's certificate. If TLS was set up by hand, they name that of the node, which may read the status. */
     private Map<String, String> keeperCertificate() throws IOException {
         if (!host.system().variables().getOrDefault("MUSTER_CERT", "").isEmpty()) {
             return Map.of();
@@ -53,14 +53,14 @@ record MusterCommands(LocalHost host) {
                 .with(credentials);
     }
 
-    /** Has no certificate. */
+    /** Prepares a command that runs as root, without a certificate. */
     Command asRoot(Object... arguments) throws IOException {
         return host.command(
                         host.installation().launcherForRoot(host.installation().programs()))
                 .and(List.of(arguments));
     }
 
-    /** Has no certificate. */
+    /** Prepares a command that runs as this user, without a certificate. */
     Command asUser(String user, Object... arguments) {
         return host.accounts()
                 .as(user, host.installation().programs().resolve("bin/muster"))

@@ -132,7 +132,7 @@ public record NodeControl(LocalHost host) {
         }
     }
 
-    /** Lets the next start of the node found an empty cluster. */
+    /** Allows the node to bootstrap an empty cluster at its next start. */
     public void allowBootstrap() throws IOException {
         stopWaiting();
         host.nodeFiles().setBootstrap(true);

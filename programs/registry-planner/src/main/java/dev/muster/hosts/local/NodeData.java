@@ -27,12 +27,12 @@ public record NodeData(LocalHost host) {
         return has("restore");
     }
 
-    /** Whether the node has decided if it has data, founds a cluster, or waits for a restore. */
+    /** Whether the node has examined its directory since its start, and has chosen to use its data, bootstrap a cluster, or wait for a restore. */
     boolean isJudged() {
         return has("raft") || has("waiting") || isRestored();
     }
 
-    /** A directory that cannot be read is not empty. A node that waits for a restore has files, but no data. */
+    /** Whether the directory has data of a cluster. An unreadable one counts as having data, and the files of a node that waits for a restore do not. */
     boolean holdsData() {
         if ((has("waiting") && !isRestored() && !has("raft") && host.system().hasOwnUsers())
                 || Files.notExists(directory(), LinkOption.NOFOLLOW_LINKS)) {

@@ -18,14 +18,14 @@ public record NodeFiles(LocalHost host) {
     private static final String GENERATED_PROBE = "ready: {tcp: \"";
 
     /**
-     * What a node is to have. Immutable.
+     * The intended configuration of a node. Immutable.
      *
      * @param settings further lines for the settings of a new node
      * @param manifestKeys further lines for its manifest, which can contain secrets
      */
     public record Plan(String node, List<PeerLine> members, List<String> settings, List<String> manifestKeys) {}
 
-    /** Returns the manifest that runs the node, or will. Who has installed it by hand may have chosen another name. */
+    /** Returns the manifest that runs the node, or will. In an installation by hand, it can have any name. */
     UnitFile manifest() throws IOException {
         UnitFile usual = UnitFile.read(UnitFile.pathOf(host, NODE_UNIT));
         return usual.exists()

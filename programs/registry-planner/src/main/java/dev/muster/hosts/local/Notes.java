@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** What {@code hosts.sh} notes on a host for its later commands. All releases of the script read these files. */
+/** The state files that {@code hosts.sh} keeps on a host between its commands. All releases of the script read these files. */
 public record Notes(LocalHost host) {
     static final String CONVERTING = "converting";
     static final String SEPARATE = "separate";
@@ -30,7 +30,7 @@ public record Notes(LocalHost host) {
         markUnfinished(mark);
     }
 
-    /** Returns the mark of the command that has begun to give this host data; empty if there is none. */
+    /** Returns the marker of an unfinished restore or addition of this host; empty if there is none. */
     String mark() throws IOException {
         return OwnedFiles.read(host.path(HostFile.UNFINISHED))
                 .lines()
@@ -39,8 +39,7 @@ public record Notes(LocalHost host) {
     }
 
     /**
-     * The first line is the mark. The script of release 0.6.0 would give the data of node and keeper back to the services, so with separate
-     * users there is a second line, which that script takes for a problem of this host.
+     * Writes the marker as the first line. With separate users, a second line makes the script of release 0.6.0 refuse this host, because it would give the data of node and keeper back to the services.
      */
     public void markUnfinished(String mark) throws IOException {
         write(

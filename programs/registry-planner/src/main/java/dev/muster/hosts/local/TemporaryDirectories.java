@@ -40,7 +40,7 @@ public final class TemporaryDirectories {
         }
     }
 
-    /** On some hosts, any user can create such a name, and swap its content while root deletes it. */
+    /** Deletes a directory whose program has ended. Skips one of another user: on some hosts, anybody can create one in {@code /run}, and swap its content while root deletes it. */
     private static void deleteIfUnused(Path directory) {
         try {
             long pid = Long.parseLong(OwnedFiles.nameOf(directory).split("\\.", -1)[1]);

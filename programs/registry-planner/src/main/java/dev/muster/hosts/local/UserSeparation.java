@@ -212,7 +212,7 @@ public record UserSeparation(LocalHost host) {
         }
     }
 
-    /** The state of the keeper may have named another process than that of the node. */
+    /** Stops the node if it still runs. The keeper may not have done so, because a service could have changed the process id in the keeper's state. */
     private void endNode() throws IOException {
         if (host.systemd().has(Systemd.SERVER)) {
             host.systemd().disable(Systemd.SERVER);

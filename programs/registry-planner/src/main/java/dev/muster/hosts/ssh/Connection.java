@@ -280,7 +280,7 @@ final class Connection {
         }
     }
 
-    /** A further line would be printed without the name of its host. */
+    /** Returns the text of a frame. Rejects several lines, because only the first would be printed with the name of its host. */
     private static String lineOf(Frame frame) throws ProtocolException {
         String text = frame.text();
         if (text.contains("\n")) {
