@@ -32,6 +32,7 @@ import dev.muster.keeper.rollout.Startup;
 import dev.muster.keeper.takeover.Takeover;
 import dev.muster.keeper.unit.Unit;
 import dev.muster.keeper.unit.context.KeeperContext;
+import dev.muster.keeper.unit.context.KnownSecrets;
 import dev.muster.keeper.unit.context.PortAllocator;
 import dev.muster.keeper.unit.store.UnfinishedIncidents;
 import java.io.IOException;
@@ -318,6 +319,7 @@ final class Keeper implements AutoCloseable {
                 analyzer,
                 incident -> Optional.ofNullable(upload).ifPresent(IncidentUploader::wake),
                 guard,
+                new KnownSecrets(),
                 new TreeMap<>(),
                 () -> units.instances(),
                 config.namespace(),

@@ -10,6 +10,7 @@ import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.process.ProcessId;
 import dev.muster.keeper.process.Processes;
 import dev.muster.keeper.unit.context.KeeperContext;
+import dev.muster.keeper.unit.context.UnitSecrets;
 import dev.muster.keeper.unit.deployment.RegistrationPropagation;
 import dev.muster.keeper.unit.lifecycle.Action;
 import dev.muster.keeper.unit.lifecycle.Action.Step;
@@ -22,7 +23,6 @@ import dev.muster.keeper.unit.probing.ProbeReport;
 import dev.muster.keeper.unit.program.BeforeCommand;
 import dev.muster.keeper.unit.program.ProcessDriver;
 import dev.muster.keeper.unit.program.UnitPrograms;
-import dev.muster.keeper.unit.program.UnitSecrets;
 import dev.muster.keeper.unit.program.UnrecordedProcesses;
 import dev.muster.keeper.unit.state.UnitState;
 import dev.muster.keeper.unit.state.UnitStateMachine;
@@ -60,7 +60,7 @@ final class UnitKeeper implements Unit {
     private final UnitFile file;
     private final UnitStateMachine machine;
     private final UnitRoutes routes;
-    private final UnitSecrets secrets = new UnitSecrets();
+    private final UnitSecrets secrets;
     private final UnitDeployer deployer;
     private final BeforeCommand before;
     private final UnrecordedProcesses unrecorded;
@@ -76,6 +76,7 @@ final class UnitKeeper implements Unit {
             throws IOException {
 
         this.context = context;
+        this.secrets = context.secrets().of(manifest.unit());
         this.registry = registry;
         this.file = UnitFile.open(context.data().resolve("units"), manifest.unit());
         this.unrecorded = new UnrecordedProcesses(manifest.unit(), context);

@@ -17,6 +17,7 @@ import dev.muster.keeper.registration.Confirmation;
 import dev.muster.keeper.registration.UnitRegistrations;
 import dev.muster.keeper.report.UnitReporter;
 import dev.muster.keeper.unit.context.KeeperContext;
+import dev.muster.keeper.unit.context.KnownSecrets;
 import dev.muster.keeper.unit.context.PortAllocator;
 import dev.muster.keeper.unit.store.UnfinishedIncidents;
 import java.io.IOException;
@@ -83,6 +84,7 @@ final class VirtualKeeper implements KeeperContext.RegistryAccess, AutoCloseable
                 (bundle, user) -> CompletableFuture.completedFuture(Optional.empty()),
                 incident -> {},
                 new LogGuard(data.resolve("log-links"), 1 << 20),
+                new KnownSecrets(),
                 new TreeMap<>(),
                 Map::of,
                 "default",

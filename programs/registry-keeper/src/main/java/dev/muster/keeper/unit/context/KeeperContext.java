@@ -50,6 +50,7 @@ import org.slf4j.LoggerFactory;
  * @param analyzer analyses the heap dumps in that archive
  * @param onIncident is called after each new incident in the journal
  * @param logs guards the logs of running processes
+ * @param secrets the values that are hidden in the output of each unit
  * @param proxies the routes of each unit
  * @param ownInstances the instances of all units, for the routes
  * @param namespace the namespace of units whose manifest does not set one
@@ -72,6 +73,7 @@ public record KeeperContext(
         DumpAnalysis analyzer,
         Consumer<Incident> onIncident,
         LogGuard logs,
+        KnownSecrets secrets,
         Map<String, Routes> proxies,
         Supplier<Map<InstanceKey, Readiness>> ownInstances,
         String namespace,

@@ -14,6 +14,7 @@ import dev.muster.keeper.process.Processes;
 import dev.muster.keeper.process.UnitUser;
 import dev.muster.keeper.unit.context.KeeperContext;
 import dev.muster.keeper.unit.context.UnitPorts;
+import dev.muster.keeper.unit.context.UnitSecrets;
 import dev.muster.keeper.unit.lifecycle.Phase;
 import dev.muster.keeper.unit.lifecycle.UnitProcess;
 import java.io.IOException;
@@ -88,8 +89,8 @@ public final class ProcessDriver {
     public void lookUpEnvironment(Instant now) {
         if (environment.isEmpty() && now.isAfter(nextLookup)) {
             try {
-                environment = Optional.of(
-                        secrets.add(ProgramEnvironment.adopted(process.manifest(), process.id(), processes)));
+                environment = Optional.of(ProgramEnvironment.adopted(process.manifest(), process.id(), processes)
+                        .hiddenBy(secrets));
             } catch (IOException e) {
                 nextLookup = now.plus(LOOKUP_RETRY);
                 LOG.warn("{} is not probed for now: {}", process.manifest().unit(), e.getMessage());
@@ -106,7 +107,7 @@ public final class ProcessDriver {
      * launched.
      */
     public void prepare() throws IOException {
-        environment = Optional.of(secrets.add(ProgramEnvironment.read(process.manifest())));
+        environment = Optional.of(ProgramEnvironment.read(process.manifest()).hiddenBy(secrets));
         process.allocated(new UnitPorts(process.manifest(), context.ports()).allocate(process.ports(), false));
         process.launchingWith(ProgramFiles.stamps(process.manifest()));
         process.launching(

@@ -9,6 +9,7 @@ import dev.muster.keeper.process.Launcher;
 import dev.muster.keeper.process.ProcessId;
 import dev.muster.keeper.process.Processes;
 import dev.muster.keeper.process.UserSwitch;
+import dev.muster.keeper.unit.context.UnitSecrets;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -74,6 +75,12 @@ record ProgramEnvironment(Map<String, String> variables, Optional<Account> accou
                 variables,
                 Optional.of(account),
                 UserSwitch.to(account, manifest.defaultUser().isPresent()));
+    }
+
+    /** Adds the variables to the secrets of the unit, and returns this environment. */
+    ProgramEnvironment hiddenBy(UnitSecrets secrets) {
+        secrets.add(variables);
+        return this;
     }
 
     /** The id of the unit's user; empty if that is the user of the keeper. */

@@ -12,6 +12,7 @@ import dev.muster.keeper.process.Launcher;
 import dev.muster.keeper.process.NginxWorkers;
 import dev.muster.keeper.process.ProcessId;
 import dev.muster.keeper.unit.context.KeeperContext;
+import dev.muster.keeper.unit.context.UnitSecrets;
 import dev.muster.keeper.unit.lifecycle.UnitProcess;
 import java.io.IOException;
 import java.io.InputStream;
@@ -239,8 +240,9 @@ public final class UnitPrograms {
 
     private Process launch(List<String> argv, UnaryOperator<LaunchCommand> change, Path output, String marker)
             throws IOException {
-        ProgramEnvironment environment =
-                known.isPresent() ? known.get() : secrets.add(ProgramEnvironment.read(manifest));
+        ProgramEnvironment environment = known.isPresent()
+                ? known.get()
+                : ProgramEnvironment.read(manifest).hiddenBy(secrets);
         Map<String, String> variables = environment.merge(manifest, ports);
         context.listedAs(manifest).ifPresent(service -> variables.put(ProgramEnvironment.LISTED_AS_VARIABLE, service));
         if (!marker.isEmpty()) {

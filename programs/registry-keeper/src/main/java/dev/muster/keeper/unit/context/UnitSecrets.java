@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.keeper.unit.program;
+package dev.muster.keeper.unit.context;
 
 import dev.muster.config.SecretMasker;
 import dev.muster.config.SecretVariables;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -22,16 +23,15 @@ public final class UnitSecrets {
 
     private final Set<String> values = new LinkedHashSet<>();
 
-    /** Remembers the values that may be secret, and returns its argument. */
-    synchronized ProgramEnvironment add(ProgramEnvironment environment) {
-        List<String> secrets = SecretVariables.valuesOf(environment.variables());
+    /** Remembers the values that may be secret. */
+    public synchronized void add(Map<String, String> variables) {
+        List<String> secrets = SecretVariables.valuesOf(variables);
         secrets.forEach(values::remove);
         values.addAll(secrets);
         int chars = values.stream().mapToInt(String::length).sum();
         for (Iterator<String> oldest = values.iterator(); chars > MAX_CHARS; oldest.remove()) {
             chars -= oldest.next().length();
         }
-        return environment;
     }
 
     public synchronized List<String> values() {
