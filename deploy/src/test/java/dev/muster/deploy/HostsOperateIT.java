@@ -218,8 +218,14 @@ final class HostsOperateIT {
         assertIsGone("prices");
         assertThat(
                         operate(
+                                "echo API_KEY=last-key | muster deploy prices prices --secrets - --hosts ops@delta; muster logs prices --hosts ops@delta"))
+                .as("the log of the removed unit")
+                .contains("serving with the key <hidden>")
+                .doesNotContain("-key");
+        assertThat(
+                        operate(
                                 "hosts.sh backup newest.backup ops@alpha ops@delta; muster backup verify newest.backup; stat -c %a newest.backup"))
-                .contains("whole: ")
+                .contains("after-change.backup from", "whole: ")
                 .endsWith("600\n");
     }
 
@@ -231,6 +237,7 @@ final class HostsOperateIT {
                 .isEqualTo("""
                         0
                         /etc/muster/deployed/prices/environment root 600
+                        /etc/muster/deployed/prices/environment.1 root 600
                         /etc/muster/deployed/prices/environment.2 root 600
                         /etc/muster/deployed/prices/secrets root 600
                         """);

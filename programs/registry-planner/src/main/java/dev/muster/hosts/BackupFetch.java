@@ -22,7 +22,8 @@ import java.util.regex.Pattern;
 /** {@code hosts.sh backup}: copies the newest regular backup of some hosts to this machine. It needs no running node. */
 record BackupFetch(Hosts hosts, Terminal terminal, Distribution distribution) {
     /** The name of a backup, which contains its time, and its size. */
-    private static final Pattern OFFER = Pattern.compile("(muster-\\d{4}-\\d\\d-\\d\\dT\\d{6}Z\\.backup) (\\d{1,15})");
+    private static final Pattern OFFER =
+            Pattern.compile("(muster-\\d{4}-\\d\\d-\\d\\dT\\d{6}Z(?:\\.after-change)?\\.backup) (\\d{1,15})");
 
     private record Offer(String host, String name, long bytes) {}
 

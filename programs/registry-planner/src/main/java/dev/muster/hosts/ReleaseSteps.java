@@ -173,7 +173,7 @@ final class ReleaseSteps {
 
     void deploy(String host, String release, String former) {
         Optional<Secrets> secrets = settings().secrets();
-        String label = settings().label().isEmpty()
+        String label = settings().label().isEmpty() && !release.equals(former)
                 ? artifact.orElseThrow().label()
                 : settings().label();
         ServiceChange request = new ServiceChange.Deploy(

@@ -74,8 +74,8 @@ public record ServiceTarget(String operand, List<String> chosen, List<String> sk
     private List<String> ofManifest() throws IOException {
         Path file = Path.of(manifest());
         if (!Files.isRegularFile(file)) {
-            throw Failure.refused(file + ": no such file (expected: the manifest with the hosts of " + name()
-                    + ", or --hosts HOST,...)");
+            throw Failure.refused(file + ": no such file (expected: the manifest of " + name()
+                    + "; with --hosts, only deploy needs it)");
         }
         try {
             List<String> hosts = YamlDocument.parse(Artifact.textOf(file)).values("hosts");

@@ -48,7 +48,7 @@ record Verification(String command, Duration limit) {
             ProcessBuilder shell = new ProcessBuilder("/bin/sh", "-c", command);
             shell.environment().keySet().removeIf(name -> name.matches("INSTANCE_(URL|ADDRESS.*)"));
             shell.environment().putAll(instance);
-            shell.environment().putAll(Map.of("INSTANCE_HOST", addresses.hostName(), "INSTANCE_RELEASE", release));
+            shell.environment().putAll(Map.of("INSTANCE_HOST", host, "INSTANCE_RELEASE", release));
             Optional<String> problem = run(shell, context.terminal());
             if (problem.isPresent()) {
                 return problem;

@@ -97,8 +97,9 @@ final class ReleasePlanner {
                         + " hosts, and has neither failed nor been withdrawn on one: "
                         + hosts.stream().map(ReleasePlanner::describeEarlier).collect(Collectors.joining("; "))
                         + ". Leave out a host that lacks the release, or deploy the former files"));
-        List<ServiceState> due =
-                hosts.stream().filter(host -> !host.serves(target)).toList();
+        List<ServiceState> due = hosts.stream()
+                .filter(host -> !host.serves(target) || host.hasStagedSecrets())
+                .toList();
         if (!due.isEmpty()) {
             List<String> destinations =
                     due.stream().map(host -> host.host().destination()).toList();
@@ -182,7 +183,10 @@ final class ReleasePlanner {
                             shared.stream().map(Object::toString).toList()));
         }
         if (failed.isPresent()) {
-            throw plan.fail(FAILED, outcome + "; " + describe(after));
+            throw plan.fail(
+                    FAILED,
+                    outcome + "; " + describe(after)
+                            + (before.stream().allMatch(secrets::areOn) ? "" : ". The new secrets are taken back"));
         }
         secrets.finish(after, plan);
         after.stream()

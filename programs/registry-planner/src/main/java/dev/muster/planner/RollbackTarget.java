@@ -14,7 +14,7 @@ final class RollbackTarget {
     private RollbackTarget() {}
 
     /**
-     * Returns the first of: what ran before an interrupted deployment; the target of an interrupted rollback; the newest release that
+     * Returns the first of: what ran before an interrupted deployment; the target of an interrupted rollback; the present release, if an interrupted command has changed only its secrets; the newest release that
      * is not the one of all hosts. Without the notes of the hosts, a rollback that was interrupted on its last host would go back twice.
      * An interrupted rollback keeps a target that has failed meanwhile, because its hosts have yet to return.
      */
@@ -37,10 +37,23 @@ final class RollbackTarget {
                         notes(hosts, Command.ROLLBACK)
                                 .map(ServiceState.Pending::target)
                                 .filter(isAcceptedOrNoted),
+                        hosts.stream()
+                                .filter(RollbackTarget::hasUnfinishedSecrets)
+                                .flatMap(host -> host.inForce().stream())
+                                .filter(isEverywhere),
                         hosts.get(0).history().stream().filter(isAccepted.and(isEverywhere.negate())))
                 .flatMap(releases -> releases)
                 .filter(release -> Service.RELEASE.matcher(release).matches() && !unfinished.contains(release))
                 .findFirst();
+    }
+
+    /** Whether a deployment of new secrets for the present release is unfinished, or the rollback that takes them back. */
+    private static boolean hasUnfinishedSecrets(ServiceState host) {
+        return host.pending()
+                .filter(note -> note.former().equals(note.target())
+                        && (note.command() == Command.ROLLBACK
+                                || !host.secrets().isEmpty()))
+                .isPresent();
     }
 
     private static Stream<ServiceState.Pending> notes(List<ServiceState> hosts, Command command) {

@@ -71,6 +71,11 @@ record ServiceState(Host host, Facts facts) {
         return facts.text("secrets");
     }
 
+    /** Whether the secrets that apply are those of an unfinished deployment. */
+    boolean hasStagedSecrets() {
+        return facts.has("staged");
+    }
+
     /** Whether the home directory of the service has any file. */
     boolean hasData() {
         return facts.has("data");

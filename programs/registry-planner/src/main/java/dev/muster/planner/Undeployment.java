@@ -29,8 +29,7 @@ final class Undeployment {
 
     void run(List<ServiceState> states) {
         List<Host> hosts = ServiceState.hostsOf(states);
-        List<ServiceState> due =
-                states.stream().filter(Undeployment::hasAnyPart).toList();
+        List<ServiceState> due = states.stream().filter(this::hasAnyPart).toList();
         validate(hosts, due);
         ServiceOptions options = request.serviceOptions();
         if (!options.keepsData() && !options.isConfirmed()) {
@@ -72,8 +71,10 @@ final class Undeployment {
                 + (dismissal.has("complete") ? ", and its access has ended" : ""));
     }
 
-    private static boolean hasAnyPart(ServiceState host) {
-        return !host.has(ServiceState.NONE) || host.facts().has("installed");
+    private boolean hasAnyPart(ServiceState host) {
+        return !host.has(ServiceState.NONE)
+                || host.facts().has("installed")
+                || (host.facts().has("home") && !request.serviceOptions().keepsData());
     }
 
     private void validate(List<Host> hosts, List<ServiceState> due) {

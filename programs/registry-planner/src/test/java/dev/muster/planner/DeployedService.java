@@ -62,7 +62,9 @@ final class DeployedService {
         certificate.ifPresent(renewal -> facts.add("certificate"));
         release.stream().limit(1).filter(kept::contains).forEach(id -> facts.add("intact"));
         facts.add("secrets " + accepted.orElse(secrets));
-        facts.add(hasUser ? "installed" : "");
+        facts.add(accepted.isPresent() ? "staged" : "");
+        facts.add(kept.isEmpty() && certificate.isEmpty() ? "" : "installed");
+        facts.add(hasUser ? "home" : "");
         facts.add(hasData ? "data" : "");
         facts.addAll(claims);
         facts.addAll(COMPLETE);

@@ -57,6 +57,35 @@ final class ServiceOperationTest {
     }
 
     @Test
+    void rollbackAfterAnInterruptionTakesTheNewSecretsBackAndGoesNoFurther() {
+        for (int version : List.of(2, 3)) {
+            afterEachInterruption(
+                    () -> {
+                        site.succeeds(deploy(1) + " --secrets=first");
+                        site.succeeds(deploy(2));
+                    },
+                    deploy(version) + " --secrets=second",
+                    result -> {
+                        // A host that has finished has no former secrets any more.
+                        if (result.steps("finish_release").isEmpty()
+                                && !orders("delta").pending.isEmpty()) {
+                            site.succeeds("rollback " + BOTH);
+                            assertHas(2, "first");
+                        }
+                    });
+        }
+    }
+
+    @Test
+    void rollbackWarnsOfDifferentSecrets() {
+        site.succeeds(deploy(1) + " --secrets=first");
+        site.succeeds(deploy(2));
+        site.succeeds(deploy(2).replace(" epsilon", "") + " --secrets=second");
+
+        assertThat(site.succeeds("rollback " + BOTH).text()).contains("warning: the hosts have different secrets");
+    }
+
+    @Test
     void hostThatLacksTheCurrentSecretsNeedsThemFromTheOperator() {
         site.succeeds(deploy(1) + " --secrets=first");
         site.succeeds(deploy(1).replace(" epsilon", "") + " --secrets=second");

@@ -467,7 +467,7 @@ final class Site {
             if (request.command() == Command.DEPLOY) {
                 return service.deploy(release, request.serviceOptions().secrets());
             }
-            service.settle();
+            service.accepted = Optional.empty();
             return service.change(Command.ROLLBACK, release);
         }
 

@@ -116,7 +116,7 @@ public record BackupUnits(LocalHost host) {
         List<Path> files = new ArrayList<>();
         for (Unit unit : all()) {
             if (unit.isRegular()) {
-                files.addAll(OwnedFiles.list(Path.of(unit.directory()), "muster-*Z.backup"));
+                files.addAll(OwnedFiles.list(Path.of(unit.directory()), "muster-*Z{,.after-change}.backup"));
             }
         }
         return files;

@@ -42,7 +42,7 @@ public record DeployedService(LocalHost host, String name) {
 
     /** Rewrites the variables of all services after a change of the nodes. A service gets the new variables with its next process. */
     static void updateAllVariables(LocalHost host) throws IOException {
-        for (DeployedService service : withFile(host, ServiceVariables.FIRST)) {
+        for (DeployedService service : withFile(host, ServiceVariables.PLAIN)) {
             service.variables().write();
         }
     }
@@ -102,10 +102,13 @@ public record DeployedService(LocalHost host, String name) {
         variables().write();
     }
 
-    /** Whether anything of the service is on this host. */
-    boolean isInstalled(String user) throws IOException {
-        return Stream.of(ownDirectory(), releases().directory(), home()).anyMatch(Files::exists)
-                || host.accounts().user(user).isPresent();
+    /** Whether this host has releases, variables or a certificate of the service. */
+    boolean isInstalled() {
+        return Files.exists(ownDirectory()) || Files.exists(releases().directory());
+    }
+
+    boolean hasHomeOrUser(String user) throws IOException {
+        return Files.exists(home()) || host.accounts().user(user).isPresent();
     }
 
     boolean hasData() throws IOException {

@@ -24,7 +24,7 @@ public final class HeldResources implements AutoCloseable {
     private Optional<Process> lockHolder = Optional.empty();
 
     /** The last line that the holder has printed since it got the lock. It says why the lock is lost. */
-    private volatile String lastMessage = "its holder has ended";
+    private volatile String lastMessage = "the process that held the lock has ended";
 
     /** Opens the ports of a node that does not run yet, so that other hosts can test their connections. */
     public void listen(LocalHost host, List<String> endpoints) throws IOException {

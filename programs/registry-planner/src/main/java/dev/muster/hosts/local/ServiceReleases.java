@@ -72,7 +72,7 @@ public record ServiceReleases(LocalHost host, DeployedService service) {
                     ? folder.substring(directory().toString().length() + 1)
                     : "foreign";
             reply.fact("manifest", id);
-            if (id.equals(release) && isOutdated()) {
+            if (id.equals(release) && (service.variables().lacksSecrets(fileOfVariables()) || isOutdated())) {
                 reply.output("outdated");
             }
         }
@@ -89,8 +89,14 @@ public record ServiceReleases(LocalHost host, DeployedService service) {
             service.note(note).forEach(line -> reply.fact(note, line));
         }
         reply.fact("secrets", service.variables().digest());
-        if (service.isInstalled(user)) {
+        if (service.variables().isAccepted()) {
+            reply.output("staged");
+        }
+        if (service.isInstalled()) {
             reply.output("installed");
+        }
+        if (service.hasHomeOrUser(user)) {
+            reply.output("home");
         }
         if (service.hasData()) {
             reply.output("data");
@@ -165,18 +171,11 @@ public record ServiceReleases(LocalHost host, DeployedService service) {
         ServiceVariables variables = service.variables();
         service.writeNote(PENDING, List.of("deploy " + release + " " + former));
         if (secrets.isEmpty()) {
-            variables.settle();
-            replace(text, by);
+            replace(text, variables.keep(), by);
             return;
         }
         try {
-            Path file = variables.stage(
-                    secrets.get(), UnitFile.read(manifest()).document().value(VARIABLES_KEY));
-            replace(
-                    YamlDocument.parse(text)
-                            .withValue(VARIABLES_KEY, 0, file.toString())
-                            .text(),
-                    by);
+            replace(text, variables.stage(secrets.get(), fileOfVariables()), by);
         } catch (IOException e) {
             variables.discard();
             throw e;
@@ -184,8 +183,17 @@ public record ServiceReleases(LocalHost host, DeployedService service) {
         variables.accept();
     }
 
-    private void replace(String text, Attribution by) throws IOException {
-        OwnedFiles.write(manifest(), OwnedFiles.PRIVATE, text);
+    private String fileOfVariables() {
+        return UnitFile.read(manifest()).document().value(VARIABLES_KEY);
+    }
+
+    private void replace(String text, Path variables, Attribution by) throws IOException {
+        OwnedFiles.write(
+                manifest(),
+                OwnedFiles.PRIVATE,
+                YamlDocument.parse(text)
+                        .withValue(VARIABLES_KEY, 0, variables.toString())
+                        .text());
         service.unit().restart(by);
     }
 
@@ -198,10 +206,10 @@ public record ServiceReleases(LocalHost host, DeployedService service) {
         host.reply().output("complete");
     }
 
+    /** Returns to a release with the secrets of the last completed command, so it also takes back those of an unfinished deployment. */
     public void rollBack(String release, String former, Attribution by) throws IOException {
         service.writeNote(PENDING, List.of("rollback " + release + " " + former));
-        service.variables().settle();
-        returnTo(release, false, by);
+        returnTo(release, true, by);
     }
 
     /** Takes a change back, and with {@code discardsSecrets} also the secrets that have come with it. */

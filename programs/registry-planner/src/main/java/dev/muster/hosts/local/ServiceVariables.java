@@ -15,13 +15,15 @@ import java.util.stream.Stream;
 /**
  * The variables of a deployed service on this host: the way to the registry, and its secrets. Only root can read the files.
  *
- * <p>A manifest names one of two files, which have the same content except during a deployment with secrets. That deployment stages the
- * new secrets in the file that the running manifest does not name. So a crash or reboot starts each manifest with its own secrets. At
- * the end of the command, both files get the secrets that apply, so each earlier release gets them at a rollback.
+ * <p>The manifest of a service with secrets names one of two numbered files. A deployment stages new secrets in the one that the running
+ * manifest does not name, so a crash or reboot starts each manifest with its own secrets. At the end of the command, all files get the
+ * secrets that apply, so each earlier release gets them at a rollback.
  */
 record ServiceVariables(LocalHost host, DeployedService service) {
-    static final String FIRST = "environment";
+    /** The file for releases that were deployed without secrets. {@code hosts.sh} of release 0.7.0 rewrites it without them. */
+    static final String PLAIN = "environment";
 
+    private static final String FIRST = "environment.1";
     private static final String SECOND = "environment.2";
 
     /** The secrets of the last completed command. */
@@ -38,6 +40,19 @@ record ServiceVariables(LocalHost host, DeployedService service) {
     /** Returns the digest of the secrets that apply; empty if there are none. */
     String digest() throws IOException {
         return digestOf(read(isAccepted() ? STAGED_SECRETS : SECRETS));
+    }
+
+    /** Whether an earlier release of {@code hosts.sh} has removed the secrets from this file. */
+    boolean lacksSecrets(String fileOfManifest) throws IOException {
+        return service.ownFile(PLAIN).toString().equals(fileOfManifest)
+                && !read(PLAIN).endsWith(read(SECRETS));
+    }
+
+    /** Keeps the secrets that apply, and returns the file that a new manifest has to name. */
+    Path keep() throws IOException {
+        settle();
+        write();
+        return service.ownFile(read(SECRETS).isEmpty() ? PLAIN : FIRST);
     }
 
     /** Puts new secrets beside those that apply, and returns the file that the new manifest has to name. */
@@ -79,18 +94,23 @@ record ServiceVariables(LocalHost host, DeployedService service) {
         DurableFile.delete(service.ownFile(STAGE));
     }
 
-    private boolean isAccepted() throws IOException {
+    /** Whether the unit has become ready with the secrets of an unfinished deployment. */
+    boolean isAccepted() throws IOException {
         return service.note(STAGE).contains(ACCEPTED) && Files.exists(service.ownFile(STAGED_SECRETS));
     }
 
     /** Brings the files up to date. */
     void write() throws IOException {
         String registry = String.join("\n", registryVariables()) + "\n";
-        for (String name : List.of(FIRST, SECOND)) {
+        for (String name : List.of(PLAIN, FIRST, SECOND)) {
             Path file = service.ownFile(name);
             boolean isStaged = service.note(STAGE).contains(name) && Files.exists(service.ownFile(STAGED_SECRETS));
             String text = registry + read(isStaged ? STAGED_SECRETS : SECRETS);
-            if ((name.equals(FIRST) || isStaged || Files.exists(file)) && !text.equals(read(name))) {
+            boolean isNeeded = name.equals(PLAIN)
+                    || isStaged
+                    || Files.exists(file)
+                    || !read(SECRETS).isEmpty();
+            if (isNeeded && !text.equals(read(name))) {
                 OwnedFiles.write(file, OwnedFiles.PRIVATE, text);
             }
         }

@@ -102,6 +102,18 @@ final class ServiceVariablesTest {
                 .allSatisfy(file -> assertThat(file).content().endsWith("second"));
     }
 
+    @Test
+    void scriptOfAnEarlierReleaseTakesNoSecretsFromARunningManifest() throws IOException {
+        Path later = variables.keep();
+        Path plain = Files.writeString(inForce.resolveSibling("environment"), "MUSTER_ENDPOINTS=alpha:7440\n");
+
+        assertThat(List.of(inForce, later))
+                .allSatisfy(file -> assertThat(file).content().contains("first"));
+        assertThat(variables.lacksSecrets(plain.toString())).isTrue();
+        variables.write();
+        assertThat(variables.lacksSecrets(plain.toString())).isFalse();
+    }
+
     private List<Path> files() throws IOException {
         try (Stream<Path> files = Files.list(inForce.getParent())) {
             return files.toList();
