@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Calls the service "prices" ten times a second, and writes the outcome of each call as a line to the file "calls" in its home."""
+"""Calls the service "prices" ten times a second, and appends each outcome to the file "calls" in its home."""
 
 import os
 import pathlib

@@ -28,12 +28,12 @@ final class ArgumentScannerTest {
                 "serices ls | 'serices' (did you mean services?) | muster",
                 "stauts --help | 'stauts' (did you mean status?) | muster",
                 "snap take | 'snap' (did you mean snapshot?) | muster",
-                "nosuch | 'nosuch' (expected: services, explain, | muster",
-                "nosuch status --help | 'nosuch' (expected: services, | muster",
-                "nosuch --version | 'nosuch' (expected: services, | muster",
-                "--version nosuch | 'nosuch' (expected: services, | muster",
-                "-hw json --timeout 1s nosuch | 'nosuch' (expected: services, | muster",
-                "help nosuch | 'nosuch' (expected: services, | muster",
+                "nosuch | 'nosuch' (expected: deploy, logs, | muster",
+                "nosuch status --help | 'nosuch' (expected: deploy, | muster",
+                "nosuch --version | 'nosuch' (expected: deploy, | muster",
+                "--version nosuch | 'nosuch' (expected: deploy, | muster",
+                "-hw json --timeout 1s nosuch | 'nosuch' (expected: deploy, | muster",
+                "help nosuch | 'nosuch' (expected: deploy, | muster",
                 "help services regster | 'regster' (did you mean register?) | muster services",
                 "services nosuch | 'nosuch' (expected: deregister, get, ls, | muster services",
                 "services -h nosuch | 'nosuch' (expected: deregister, | muster services",
@@ -85,7 +85,7 @@ final class ArgumentScannerTest {
     @Test
     void missingCommandListsAll() {
         assertThat(shell.run("-w", "json").messages())
-                .startsWith("muster: command missing (expected: services, explain, ")
+                .startsWith("muster: command missing (expected: deploy, logs, ")
                 .contains(", completion)");
     }
 
