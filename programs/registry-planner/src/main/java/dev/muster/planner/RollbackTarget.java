@@ -52,6 +52,7 @@ final class RollbackTarget {
         return host.pending()
                 .filter(note -> note.former().equals(note.target())
                         && (note.command() == Command.ROLLBACK
+                                || host.hasStagedSecrets()
                                 || !host.secrets().isEmpty()))
                 .isPresent();
     }

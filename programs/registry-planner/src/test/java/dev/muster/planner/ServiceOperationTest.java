@@ -77,6 +77,18 @@ final class ServiceOperationTest {
     }
 
     @Test
+    void rollbackAfterAnInterruptedRemovalOfAllSecretsRestoresThem() {
+        site.succeeds(deploy(1) + " --secrets=first");
+        site.succeeds(deploy(2));
+        orders("delta").accepted = Optional.of("");
+        orders("delta").pending = "deploy " + id(2) + " " + id(2);
+
+        site.succeeds("rollback " + BOTH);
+
+        assertHas(2, "first");
+    }
+
+    @Test
     void rollbackWarnsOfDifferentSecrets() {
         site.succeeds(deploy(1) + " --secrets=first");
         site.succeeds(deploy(2));
