@@ -259,8 +259,8 @@ final class ConsoleTest {
         browser.awaitText("Lookups return 1 instance");
         browser.click("Keepers");
         browser.awaitText("ended, is restarted");
-        browser.awaitTexts("td.state .bad", "1 unit given up");
-        assertThat(browser.texts(".units").get(0)).contains("kept/kept", "broken was given up");
+        browser.awaitTexts("td.state .bad", "failed");
+        assertThat(browser.texts("tr")).anySatisfy(row -> assertThat(row).contains("broken", "failed", "is given up"));
         assertThat(browser.text()).doesNotContainPattern("#\\d+]");
     }
 
