@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server;
+import dev.muster.server.memory.HeapTrimmer;
 
 import dev.muster.config.node.ConfigException;
 import dev.muster.config.node.DevSettings;
@@ -67,8 +68,7 @@ public final class Main {
             exit(ExitCode.INVALID);
             return;
         }
-        // Creates the MBean server early and in parallel, because this is slow and Ratis needs it at its start.
-        new Thread(ManagementFactory::getPlatformMBeanServer, "muster-management").start();
+        new Thread(Main::startManagement, "muster-management").start();
         Thread stopDuringStart = new Thread(() -> exit(ExitCode.OK), "muster-stop");
         if (dev != null) {
             Runtime.getRuntime().addShutdownHook(stopDuringStart);
@@ -89,6 +89,12 @@ public final class Main {
                 }
             }
         });
+    }
+
+    /** Creates the MBean server, which Ratis needs at its start, and the trimmer. This is slow, so it runs beside the start of the node. */
+    private static void startManagement() {
+        var unused = ManagementFactory.getPlatformMBeanServer();
+        HeapTrimmer.start();
     }
 
     /**

@@ -59,6 +59,7 @@
  *   <li>{@code muster-watch-self}: self-checks, and the default quota.
  *   <li>{@code muster-watch-disk}: the self-checks that can wait for the disk, and {@code StateComparison}.
  *   <li>{@code muster-memory}: {@code MemoryMonitor} with the circuit breaker.
+ *   <li>{@code muster-heap-trimmer}: {@code HeapTrimmer}, which shrinks the heap after high load.
  * </ul>
  *
  * <p>The first five come from the {@code Platform}, so the simulation runs them in virtual time.
