@@ -6,8 +6,8 @@
  *
  * <h2>No reflection into Ratis for speed</h2>
  *
- * <p>Ratis fixes the class of its log, and the threads that answer, commit and apply. Reflection could remove only a
- * few of the thread changes of an entry. That does not pay for more code that each release of Ratis can break.
+ * <p>Ratis hard-codes the class of its log, and the threads that answer, commit and apply. Reflection could remove only
+ * a few of the thread switches of an entry. That gain does not justify more code that each release of Ratis can break.
  *
  * <h2>Damage</h2>
  *
@@ -19,7 +19,7 @@
  *
  * <h2>Workarounds for availability</h2>
  *
- * <p>docs/internals/ratis.md has those for safety.
+ * <p>The workarounds for safety are listed in docs/internals/ratis.md.
  *
  * <ul>
  *   <li>Ratis keeps an isolated leader under steady writes. Workaround: {@code ReplicaWatchdog} steps down. Test:

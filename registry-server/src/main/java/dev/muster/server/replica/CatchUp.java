@@ -8,13 +8,14 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers that this node has caught up with its cluster since its start. Until then its state is older than what readers have
- * seen of it, and can be empty. A node has one instance for all its ports. Thread-safe.
+ * Tracks whether this node has caught up with its cluster at least once since its start. Until then, its state may be
+ * empty, or older than the state that clients have read from it before. A node has one instance for all its ports.
+ * Thread-safe.
  */
 public final class CatchUp {
     /**
      * The interval of the readiness checks. It is shorter than the time for which a node stays ready after it has lost
-     * the majority.
+     * the majority, so that the checks do not miss a short period of readiness.
      */
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
 

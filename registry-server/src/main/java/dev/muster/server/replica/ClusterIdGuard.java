@@ -5,8 +5,9 @@ import dev.muster.core.Rejection;
 import dev.muster.v1.Reason;
 
 /**
- * Rejects requests while a starting node has no cluster id yet. If the node reported a cluster mismatch instead, a
- * client would end its stream for good, or accept older lists. Stateless.
+ * Rejects requests with UNAVAILABLE while a starting node has no cluster id yet. Otherwise the node would report that
+ * the client expects another cluster, and the client would end its stream permanently, or accept older lists of
+ * instances. Stateless.
  */
 public final class ClusterIdGuard {
     private ClusterIdGuard() {}

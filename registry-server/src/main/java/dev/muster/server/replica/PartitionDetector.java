@@ -27,9 +27,10 @@ public final class PartitionDetector {
     }
 
     /**
-     * Sets the source of the readiness. Only queries read it, so somebody has to call {@link #isCutOff} several times a second.
+     * Sets the source of this node's readiness. The detector has no timer, and reads the source only when it is
+     * queried, so {@link #isCutOff} has to be called several times a second.
      *
-     * @param source whether a majority confirms this node as the leader, or it has caught up with such a leader
+     * @param source whether a majority confirms this node as the leader, or this node has caught up with such a leader
      */
     public void follow(BooleanSupplier source) {
         isReady = source;

@@ -40,7 +40,10 @@ public interface Replica extends AutoCloseable {
     /** The leader, as this node knows it. One volatile read. */
     Leadership leadership();
 
-    /** Whether this node has won an election. Followers learn of that, and forward calls, before this node serves writes. */
+    /**
+     * Whether this node has won an election, even if it does not serve writes yet. Followers learn of the new leader,
+     * and forward calls to it, before it serves writes.
+     */
     default boolean isElected() {
         return leadership().leader().equals(node());
     }
@@ -92,7 +95,9 @@ public interface Replica extends AutoCloseable {
      */
     CompletableFuture<Void> confirmLeadership();
 
-    /** Whether messages between the leader and its followers arrive slowly, as on a thin link with full queues. */
+    /**
+     * Whether messages between the leader and its followers arrive slowly, as on a low-bandwidth link with full queues.
+     */
     default boolean isCongested() {
         return false;
     }

@@ -32,8 +32,9 @@ public final class TermStart {
     }
 
     /**
-     * Uses the feature level of the state, if it has one: the state of a backup keeps its level, its quota and its access rules, and the
-     * core rejects a genesis with a higher level, or with a field of one.
+     * Adapts the proposed genesis to the state. If the state has a feature level, as that of a backup does, it keeps
+     * this level, its quota and its access rules. Fields that need a higher feature level are cleared, because the core
+     * rejects a genesis with a higher level than the state, or with a field of such a level.
      */
     private static Genesis fit(Genesis genesis, RegistryState state) {
         Genesis.Builder fitted = genesis.toBuilder();

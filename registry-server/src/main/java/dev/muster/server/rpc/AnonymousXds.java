@@ -22,18 +22,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Guards a client port that requires a certificate from every client except xDS clients. The TLS handshake cannot tell
- * them apart, so it admits everybody. A connection without a certificate can then call one method, as a caller without
- * credentials. Such connections may use half of the connection limit, so that they cannot shut out nodes and other
- * clients. Thread-safe.
+ * them apart, so it admits everybody. A connection without a certificate can then call only the xDS method, as a caller
+ * without credentials. Such connections may use half of the connection limit, so that they cannot shut out nodes and
+ * other clients. Thread-safe.
  *
- * <p>gRPC for Java presents no certificate to a server of xDS, and most bootstrap files have no place for a token. The
- * guard intercepts the whole server, so a new service is closed without further work. The exception is off by default,
- * so that an upgrade does not weaken {@code require}.
+ * <p>xDS clients need this exemption because gRPC for Java presents no certificate to an xDS server, and most bootstrap
+ * files have no place for a token. The guard intercepts the whole server, so it also protects any service that is added
+ * later. The exemption is off by default, so that an upgrade does not weaken {@code tls.mode=require}.
  */
 final class AnonymousXds extends ServerTransportFilter implements ServerInterceptor {
     private static final String XDS =
             AggregatedDiscoveryServiceGrpc.getStreamAggregatedResourcesMethod().getFullMethodName();
-    /** Marks the connections that are counted. */
+    /** Marks the connections without a certificate, which count towards the limit for such connections. */
     private static final Attributes.Key<Boolean> ANONYMOUS = Attributes.Key.create("muster-anonymous");
 
     private final IntSupplier maxConnections;

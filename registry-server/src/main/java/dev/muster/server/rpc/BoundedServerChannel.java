@@ -12,9 +12,10 @@ import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
 /**
- * A listening socket with a maximum number of connections, which start through an {@link Admission}. Beyond the maximum, the connection
- * that has waited longest for its start, or else the new one, is closed before anything is read from it. So is a connection for which the node has no
- * memory. Confined to its event loop, except for the counter.
+ * A listening socket that limits the number of connections, and starts accepted connections gradually through an
+ * {@link Admission} queue. At the limit, it closes the connection that has waited longest in the queue, or the new
+ * connection if none waits. It also closes a connection for which the node has no memory. Nothing is read from these
+ * connections. Confined to its event loop, except for the counter of started connections.
  */
 public final class BoundedServerChannel extends NioServerSocketChannel {
     /** Estimated heap bytes per connection, without its calls. */
@@ -26,7 +27,9 @@ public final class BoundedServerChannel extends NioServerSocketChannel {
     private final Admission<Channel> admission = new Admission<>(this::start);
     private final AtomicInteger started = new AtomicInteger();
 
-    /** Creates a socket with a limit on its connections. Asks for the maximum at each new one. */
+    /**
+     * Creates a socket with a limit on its connections. {@code maxConnections} is read again for each new connection.
+     */
     public BoundedServerChannel(IntSupplier maxConnections, MemoryBudget budget) {
         this(maxConnections, budget, connection -> true);
     }
@@ -78,7 +81,8 @@ public final class BoundedServerChannel extends NioServerSocketChannel {
             share.close();
         });
         try {
-            // Unlike an executed task, a scheduled one runs only after that thread has read from its connections again.
+            // Uses schedule() instead of execute(): a scheduled task runs only after the connection's thread has read
+            // from its connections again.
             var unused = connection.eventLoop().schedule(() -> report(onStarted), 0, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException portCloses) {
             // The port is closing, so no further connection has to be started.

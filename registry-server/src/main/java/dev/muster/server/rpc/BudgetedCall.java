@@ -116,8 +116,8 @@ final class BudgetedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     }
 
     /**
-     * Reserves memory even beyond the budget. Backups are exempt from eviction by the circuit breaker: they are few,
-     * each holds one chunk, and the operator of a full node needs one.
+     * Reserves memory for a response even beyond the budget. Backups are exempt from eviction by the circuit breaker:
+     * they are few, each holds one chunk, and the operator of a node that is short of memory needs a backup.
      */
     private MemoryBudget.Share force(int size) {
         boolean isBackup = BackupsGrpc.SERVICE_NAME.equals(getMethodDescriptor().getServiceName());
@@ -218,9 +218,9 @@ final class BudgetedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     }
 
     /**
-     * Whether a response may be refused for lack of memory. The result of a write may not: it is short and has to
-     * arrive. A stream is ended only for a large message, and never a watch, which has already waited for memory, or a
-     * backup, whose number is limited.
+     * Whether a response may be refused for lack of memory. Of unary responses, only those of reads may: the result of
+     * a write is short and has to arrive. A stream is ended only for a large message. Watch streams are never ended,
+     * because their frames have already waited for memory, and neither are backups, whose number is limited.
      */
     private boolean mayRefuse(int size) {
         MethodDescriptor<Q, R> method = getMethodDescriptor();

@@ -14,9 +14,10 @@ import java.net.SocketAddress;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Ends calls of the client port so that gRPC discards their buffers, which closing a call does not. The call of a client
- * ends with its connection, after which each client reconnects. A forwarded call shares its connection with the calls
- * of other clients, so only its HTTP/2 stream is reset. Thread-safe.
+ * Aborts calls of the client port in a way that makes gRPC discard their buffers; closing a call does not free them. A
+ * call that comes directly from a client is aborted by closing its connection, after which the client reconnects. A
+ * forwarded call shares its connection with the calls of other clients, so only its HTTP/2 stream is reset.
+ * Thread-safe.
  */
 public final class CallAborts {
     /** The message of the error that gRPC logs for a reset. */

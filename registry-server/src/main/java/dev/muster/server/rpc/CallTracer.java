@@ -27,8 +27,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Counts all calls of the client port and measures unary ones. The methods are known in advance, so that no client can
- * create series; calls of other methods, such as health checks, count as one. Thread-safe.
+ * Records metrics for the client port: the number of all calls, and the duration of unary ones. The set of methods is
+ * fixed, so that no client can create new time series. Calls of all other methods, such as health checks, are counted
+ * together as "other". Thread-safe.
  */
 final class CallTracer extends ServerStreamTracer.Factory {
     static final List<ServiceDescriptor> SERVICES = List.of(

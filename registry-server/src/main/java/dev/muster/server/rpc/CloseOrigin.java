@@ -14,9 +14,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out which side has closed a connection of the client port. It is first in the pipeline, before TLS and HTTP/2,
- * so it sees every close by this node, and only socket errors. At the end of the input, Netty closes a connection
- * without going through the pipeline. Thread-safe.
+ * Finds out which side has closed a connection of the client port. The handler is first in the pipeline, before TLS and
+ * HTTP/2, so it sees every close by this node, and the only errors that it sees are those of the socket. A close that
+ * the handler has not seen comes from the client: at the end of the input, Netty closes a connection without going
+ * through the pipeline. Thread-safe.
  */
 final class CloseOrigin extends ChannelDuplexHandler {
     /**

@@ -10,9 +10,10 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Counts the attempts to connect that the client port has to refuse, for each host. Before its first call, a client is known only by
- * its IP address. A count, unlike a period, lets other programs of the host in as soon as the dismissed clients have been refused.
- * Thread-safe.
+ * Counts, for each host, how many connection attempts the client port still has to refuse, so that disconnected xDS
+ * clients move on to another node. The count is per host because a client is known only by its IP address before its
+ * first call. Refusing a number of attempts, instead of all attempts for some time, lets other programs of the host
+ * connect as soon as the disconnected clients have been refused. Thread-safe.
  */
 final class ConnectionRefusals {
     /**
@@ -36,9 +37,9 @@ final class ConnectionRefusals {
     }
 
     /**
-     * Records that a client on this host was disconnected so that it tries another node. It is refused once for each
-     * node that a minority can have, because it restarts at its first address whenever one of these nodes disconnects
-     * it.
+     * Records that a client on this host was disconnected so that it tries another node. Adds as many refusals as the
+     * largest minority of the cluster has nodes, at least one: the client starts again at its first address whenever a
+     * node of that minority disconnects it.
      */
     synchronized void add(InetAddress host) {
         long now = nanos.getAsLong();

@@ -9,8 +9,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The listener of a call whose handler is not known yet. No message arrives before {@link #resume}, because none was
- * requested. Messages that the handler requests while it starts can arrive before it has returned. Thread-safe.
+ * The listener of a call whose handler starts later, in {@link #resume}. It buffers the events of the call until then.
+ * gRPC delivers no message before that, because none was requested. But messages that the handler requests while it
+ * starts can arrive before the handler has returned its listener. Thread-safe.
  */
 final class DeferredListener<ReqT> extends ServerCall.Listener<ReqT> {
     private final Queue<ReqT> early = new ArrayDeque<>();

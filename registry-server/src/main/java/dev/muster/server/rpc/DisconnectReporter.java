@@ -73,7 +73,10 @@ public final class DisconnectReporter implements ServerInterceptor {
         };
     }
 
-    /** Sends the report to the leader without retries. If it is lost, the expiry of the lease decides. */
+    /**
+     * Sends the report to the leader without retries. If the report is lost, the session still ends when its lease
+     * expires.
+     */
     private void send(ReportDisconnectRequest report) {
         Leadership leadership = replica.leadership();
         if (replica.state().featureLevel() < Suspects.FEATURE_LEVEL) {

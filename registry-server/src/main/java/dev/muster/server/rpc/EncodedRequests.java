@@ -14,9 +14,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the requests of all methods through the interceptors of the port in encoded form, and parses them behind these. So {@link
- * BudgetedCall} can refuse a request before it takes memory. Unlike {@link io.grpc.ServerInterceptors#useMarshalledMessages}, this leaves
- * the responses as they are. Thread-safe.
+ * Defers the parsing of requests: the requests of all methods pass the interceptors of the port as bytes, and are
+ * parsed afterwards. So {@link BudgetedCall} can refuse a request before its parsed form takes memory. Unlike
+ * {@link io.grpc.ServerInterceptors#useMarshalledMessages}, this class leaves the responses as they are. Thread-safe.
  */
 final class EncodedRequests extends HandlerRegistry {
     private static final EncodedMarshaller ENCODED = new EncodedMarshaller();

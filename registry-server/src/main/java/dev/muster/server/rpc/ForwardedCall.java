@@ -53,11 +53,13 @@ final class ForwardedCall<ReqT, RespT> {
     private final AtomicBoolean closed = new AtomicBoolean();
     private final AtomicBoolean leaderPaused = new AtomicBoolean();
     private final AtomicBoolean callerPaused = new AtomicBoolean();
-    /** Guarded by {@code caller}. gRPC accepts no cancellation before the start. */
+    /**
+     * Whether the call to the leader has started; gRPC accepts no cancellation before that. Guarded by {@code caller}.
+     */
     private boolean started;
     /** Why this node has cancelled the call to the leader; null if it has not. */
     private volatile @Nullable String cancellation;
-    /** The leader that has replaced the one of this call. */
+    /** The new leader, if leadership has moved away from the node to which this call was forwarded. */
     private volatile Leadership successor = Leadership.unknown(0);
 
     ForwardedCall(
@@ -164,7 +166,10 @@ final class ForwardedCall<ReqT, RespT> {
                 .build();
     }
 
-    /** Whether the session of the caller, or this node, repeats the call safely. */
+    /**
+     * Whether the call is safely repeated at a new leader: by the client if it is a session stream, or by this node if
+     * it is a {@link RepeatableCall}.
+     */
     boolean isRepeatable() {
         return !isUnary() || caller instanceof RepeatableCall;
     }

@@ -63,8 +63,8 @@ final class Forwarder implements ServerInterceptor, ReplicaListener {
                 && RepeatableCall.isSafeToRepeat(call.getMethodDescriptor(), Caller.current())) {
             return routeRepeatable(call, headers, next);
         }
-        // A forwarded session waits for the election. If refused, its client would try all nodes, which forward it here
-        // again.
+        // A session stream that another node has forwarded waits here for the election. If it were refused, its client
+        // would try all other nodes, which would forward it here again.
         boolean isUnary = call.getMethodDescriptor().getType().clientSendsOneMessage();
         if (leader.isKnown() || (forwarded && isUnary && !leader.isBecomingLeader())) {
             return route(call, headers, next);
@@ -107,11 +107,12 @@ final class Forwarder implements ServerInterceptor, ReplicaListener {
     }
 
     /**
-     * Ends the calls that were forwarded to a former leader, or to one that this node does not hear any more. The other nodes
-     * may still follow that leader, so callers do better to use one of them.
+     * Ends the calls that were forwarded to a former leader, or to one that this node does not hear any more. The other
+     * nodes may still reach a leader that this node does not hear, so callers should then use one of those nodes.
      *
-     * <p>Sessions and each {@link RepeatableCall} leave as soon as the successor is known. Any other call would end with an
-     * unknown outcome, so it waits: after an orderly transfer, the former leader still answers it.
+     * <p>Session streams and each {@link RepeatableCall} are ended as soon as the new leader is known. Any other call
+     * would end with an unknown outcome, so it first waits for {@link #FORMER_LEADER_TIMEOUT}: after an orderly
+     * transfer, the former leader still answers it.
      */
     @Override
     public void onLeadership(Leadership leadership) {
@@ -128,7 +129,7 @@ final class Forwarder implements ServerInterceptor, ReplicaListener {
 
     private void endCalls(Leadership since) {
         if (!since.leaderAddress().equals(leader.now().leaderAddress())) {
-            // The later change has a timer of its own.
+            // The leader has changed again, and that change has scheduled its own call of this method.
             return;
         }
         if (since.leads() || !since.leaderAddress().isEmpty()) {

@@ -27,9 +27,10 @@ final class LeaderBuffers extends ClientStreamTracer.Factory {
     private boolean isClosed;
 
     /**
-     * Creates the count of one call.
+     * Creates the memory accounting for one forwarded call.
      *
-     * @param mayRefuse false if the answer can be the result of a write that the caller cannot ask for again
+     * @param mayRefuse whether a large answer may be refused for lack of memory; false if the answer can be the result
+     *     of a write that the caller cannot ask for again
      * @param evict cancels the call to the leader
      */
     LeaderBuffers(MemoryBudget budget, boolean mayRefuse, Runnable evict) {

@@ -75,7 +75,10 @@ public final class LocalCalls implements AutoCloseable {
         }
     }
 
-    /** Returns an object whose calls all fail, for code that only describes them. */
+    /**
+     * Returns an instance without services, whose calls all fail. It allows the HTTP routes to be described without a
+     * running node, as for the OpenAPI document.
+     */
     public static LocalCalls toNowhere() {
         String name = InProcessServerBuilder.generateName();
         return new LocalCalls(
@@ -97,7 +100,10 @@ public final class LocalCalls implements AutoCloseable {
         return unary(method, request, caller, Duration.ZERO);
     }
 
-    /** Calls a method whose service answers with a {@link ListMessage}. The result is the object of the service. */
+    /**
+     * Calls a method whose service answers with a {@link ListMessage}. The result is the very object that the service
+     * has created; it is neither encoded nor parsed.
+     */
     public <Q> CompletableFuture<ListMessage> list(MethodDescriptor<Q, ?> method, Q request, LocalCaller caller) {
         return unary(encodedCall(method, within(Duration.ZERO), caller), request)
                 .thenApply(ListMessage.class::cast);
@@ -113,7 +119,10 @@ public final class LocalCalls implements AutoCloseable {
         return CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT.plus(wait).toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** Counts the parsed request until the call ends, which can be after the client has gone. */
+    /**
+     * Runs a unary call, and charges the parsed request to the memory budget until the call ends, which can be after
+     * the HTTP client has disconnected.
+     */
     private <Q, R> CompletableFuture<R> unary(ClientCall<Q, R> call, Q request) {
         long bytes = request instanceof Message message && message.getSerializedSize() > UNCOUNTED_BYTES
                 ? ParsedSize.of(message.getDescriptorForType(), message.toByteString())
@@ -150,7 +159,10 @@ public final class LocalCalls implements AutoCloseable {
         return result;
     }
 
-    /** Returns a new call whose responses are not parsed. A response to several streams is then the same object for all. */
+    /**
+     * Returns a new call whose responses are not parsed. If a service sends the same response to several streams, they
+     * all receive the same object.
+     */
     public <Q> ClientCall<Q, Payload> encodedCall(
             MethodDescriptor<Q, ?> method, CallOptions options, LocalCaller caller) {
         return call(method, new PayloadMarshaller(), options, caller);
@@ -165,8 +177,9 @@ public final class LocalCalls implements AutoCloseable {
     }
 
     /**
-     * Parses each message. Within a process gRPC otherwise passes the object of the service on, and some services put encoded
-     * parts into theirs, which only parsing makes accessible.
+     * Serializes and parses each message. Within a process, gRPC would otherwise pass on the response object that the
+     * service has created. Some services put already encoded parts into their responses, and only parsing makes these
+     * parts accessible.
      */
     private record ParsingMarshaller<T>(Marshaller<T> marshaller) implements Marshaller<T> {
         @Override

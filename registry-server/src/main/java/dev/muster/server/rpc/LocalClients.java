@@ -17,7 +17,10 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Gives the clients of bridges access to this node. Thread-safe. */
+/**
+ * Gives the bridges (the Eureka, Consul, DNS and xDS APIs) access to the state and the services of this node, on behalf
+ * of their clients. Thread-safe.
+ */
 public final class LocalClients {
     private final LocalCalls calls;
     private final LocalReads reads;
@@ -25,8 +28,8 @@ public final class LocalClients {
     private final PartitionDetector contact;
 
     /**
-     * Creates the access. Clients are refused until the node has caught up. From then on they receive its state however
-     * old it is: without an answer, many programs find no service at all.
+     * Creates an instance that refuses clients until the node has caught up with its cluster. From then on, clients
+     * receive the node's state however old it is, because many programs find no service at all if they get no answer.
      */
     public LocalClients(RpcServer rpc, CatchUp catchUp) {
         this.calls = rpc.localCalls();

@@ -21,15 +21,16 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 
 /**
- * A forwarded renewal, or a write with an idempotency key, which this node repeats once if the leader changes meanwhile.
- * The caller would otherwise take the failure for one of this node, and try others, among them the lost leader. Thread-safe.
+ * A forwarded call that this node retries once if the leader changes while it runs: the renewal of a lease or a lock,
+ * or a write with an idempotency key. Without the retry, the caller would attribute the failure to this node, and try
+ * other nodes, including the lost leader. Thread-safe.
  */
 final class RepeatableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private static final Set<String> RENEWALS = Set.of(
             LeasesGrpc.getKeepAliveMethod().getFullMethodName(),
             LocksGrpc.getRenewMethod().getFullMethodName());
 
-    /** Each write of these services is executed once for its key. */
+    /** The gRPC services whose writes are executed only once for each idempotency key. */
     private static final Set<String> KEYED_SERVICES =
             Set.of(RegistryGrpc.SERVICE_NAME, LeasesGrpc.SERVICE_NAME, KeyspacesGrpc.SERVICE_NAME);
 
@@ -41,7 +42,10 @@ final class RepeatableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private final DeferredListener<Q> secondAttempt = new DeferredListener<>();
     private volatile boolean hasBegunResponse;
 
-    /** {@code repeat} routes the call again, and resumes the listener, which has kept the request. */
+    /**
+     * Creates a call that can be retried. {@code hasSuccessor} tells whether a newer leader is known. {@code repeat}
+     * routes the call again, and resumes the given listener, which has buffered the request.
+     */
     RepeatableCall(
             ServerCall<Q, R> call,
             BooleanSupplier hasSuccessor,

@@ -221,7 +221,8 @@ public final class RpcServices {
         explaining.every(
                 ExpiryWatch.INTERVAL,
                 () -> expiring.sweep(backend.replica().state().access()));
-        // Client names are shown to callers that may read all services, who also find them in the events.
+        // The metrics show the names of clients only to callers that may read all services. Such callers can also find
+        // these names in the events.
         metrics.followCredentials(
                 () -> expiring.list(backend.replica().state().access()),
                 identity -> backend.replica()
@@ -258,7 +259,10 @@ public final class RpcServices {
         authenticator.acceptLocalOperator(token);
     }
 
-    /** Admits clients of the process that read the state of this node themselves. */
+    /**
+     * Returns the access checks for clients that are answered directly from the state of this node, without a gRPC
+     * call.
+     */
     public LocalReads localReads() {
         return localReads;
     }

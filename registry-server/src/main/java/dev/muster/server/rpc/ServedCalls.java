@@ -8,9 +8,9 @@ import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 
 /**
- * Tells the health checks that the client port serves clients: it has completed a call, or a client goes on using a stream.
- * Calls of other nodes and requests for the status do not count, because these go on when no answer
- * arrives. Thread-safe.
+ * Tells the health checks that the client port works: it has completed a call successfully, or has received a further
+ * message on a client's stream. Calls of other nodes and requests for the status do not count, because they keep coming
+ * even if their senders get no answers. Thread-safe.
  */
 final class ServedCalls extends ServerStreamTracer.Factory {
     private static final String API = "muster.v1.";

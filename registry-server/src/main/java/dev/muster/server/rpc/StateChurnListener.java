@@ -6,7 +6,11 @@ import dev.muster.memory.EarlierStates;
 import dev.muster.server.replica.ReplicaListener;
 import java.util.List;
 
-/** Estimates from the events how much of the state has been replaced. An event contains the instance as it was. Thread-safe. */
+/**
+ * Estimates how many bytes of the state each change has replaced, and reports them to {@link EarlierStates}, which
+ * limits the memory that slow readers retain in old states. The estimate is the size of the events, because an event
+ * contains the previous version of its instance. Thread-safe.
+ */
 record StateChurnListener(EarlierStates states) implements ReplicaListener {
     /** Estimated heap bytes per replaced instance for its wrapper objects and the tree nodes on the path to it. */
     private static final int PATH_BYTES = 256;

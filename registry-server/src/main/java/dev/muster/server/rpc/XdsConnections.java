@@ -21,13 +21,13 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes clients of xDS leave a node that is cut off. After a failed stream, gRPC opens the next one on the same connection. After a
- * closed connection or GOAWAY, it begins with its first address again. It tries the next address only if an attempt to connect fails
- * before the server has sent its settings. So the node closes the connection, and {@linkplain ConnectionRefusals refuses} the next
- * attempt. Thread-safe.
+ * Makes xDS clients leave a node that is cut off from the majority. After a failed stream, a gRPC client opens the next
+ * one on the same connection. After a closed connection or GOAWAY, it begins with its first address again. It tries the
+ * next address only if an attempt to connect fails before the server has sent its HTTP/2 settings. So the node closes
+ * the connection, and {@linkplain ConnectionRefusals refuses} the next attempt. Thread-safe.
  *
  * <p>Refusing all connections for some time would shut out the other programs of the client's host. A separate port for
- * xDS would change all bootstrap files, and closing it would deny new clients their first list.
+ * xDS would change all bootstrap files, and closing that port would deny new clients their first list of instances.
  */
 final class XdsConnections implements ServerInterceptor {
     /**
@@ -40,7 +40,8 @@ final class XdsConnections implements ServerInterceptor {
     private final PartitionStreamCloser streamCloser;
     private final ConnectionRefusals refusals;
     /**
-     * All connections of the port by remote address. Only the first call on a connection shows whether it is for xDS.
+     * All connections of the port by remote address. All are tracked, because only the first call on a connection shows
+     * whether it belongs to an xDS client.
      */
     private final Map<SocketAddress, Channel> connections = new ConcurrentHashMap<>();
 

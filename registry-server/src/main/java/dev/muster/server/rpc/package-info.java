@@ -24,9 +24,9 @@
  *
  * <h2>No second protocol for forwarded sessions</h2>
  *
- * <p>One multiplexed stream between nodes could replace the stream of each forwarded session. But when clients return,
- * most of the work of the I/O threads is that of any gRPC server with so many connections. A second protocol would save
- * little.
+ * <p>One multiplexed stream between nodes could replace the stream of each forwarded session. But when clients
+ * reconnect, most of the work of the I/O threads is work that any gRPC server with so many connections has. A second
+ * protocol would therefore save little.
  */
 @NullMarked
 package dev.muster.server.rpc;

@@ -25,16 +25,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends this node if its standby site has taken over: if a node there serves a cluster with the same name in a later epoch, or
- * if this node or another member has ever seen that. Otherwise two clusters would serve clients and issue the same numbers.
- * Whatever leaves a doubt is a warning. Thread-safe; decides in the event loop.
+ * Stops this node if its standby site has taken over: if a node there serves a cluster with the same name in a later
+ * epoch, or if this node or another member has ever seen such a cluster. Otherwise two clusters would serve clients and
+ * issue the same numbers. An answer that neither confirms nor rules out a takeover only causes a warning. Thread-safe;
+ * decides in the event loop.
  *
- * <p>A restore changes the id of a cluster, so the name is compared. A list of former ids in the state would need a
- * feature level. No key of the manifest makes the exit code final, because keepers of earlier releases would refuse it
- * after a rollback.
+ * <p>Clusters are compared by name, because a restore changes the cluster id, and a list of former ids in the state
+ * would need a feature level. The keeper's manifest has no key that prevents a restart after the exit code of a
+ * replaced node, because keepers of earlier releases would refuse such a key after a rollback.
  *
- * <p>After a reboot, a replaced node runs for up to 10 s, only to tell members that were down. For the same reason, a
- * node with {@code standby} that finds no leader at its start waits up to 10 s for all members.
+ * <p>After a reboot, a replaced node runs for up to 10 s, only to report the takeover to members that were down. For
+ * the same reason, a node with the setting {@code standby} that finds no leader at its start waits up to 10 s for all
+ * members.
  */
 public final class StandbyCheck {
     /** How long a start waits for a site that does not answer. */
@@ -127,16 +129,18 @@ public final class StandbyCheck {
     }
 
     /**
-     * Checks while the replica runs.
+     * Checks periodically for a takeover while the replica runs.
      *
-     * @param stopServing runs as soon as the node knows of its successor
-     * @param end receives the reason when the other members know it, too; has to end the process
+     * @param stopServing runs as soon as this node learns of a takeover
+     * @param end receives the message for the operator when the other members know of the takeover, too, or after a
+     *     timeout; has to end the process
      */
     public void repeat(Replica started, Runnable stopServing, Consumer<String> end) {
         replica = started;
         var unused = succession.found().thenAccept(finding -> loop.execute(() -> leave(finding, stopServing, end)));
         if (standby.isConfigured()) {
-            // A node that has just started may have been too slow to get the answer in time.
+            // Checks again at once: during its startup, this node may have been too slow to get the answer of the
+            // standby site in time.
             loop.execute(this::check);
             loop.every(INTERVAL, this::check);
         }

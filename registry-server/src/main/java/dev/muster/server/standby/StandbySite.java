@@ -16,12 +16,15 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * The nodes that take over the cluster when the site of this node is lost. They found another cluster from a backup, with
- * the same name and a later epoch. Only this node asks; the standby site cannot reach into this one. Thread-safe; no
- * method blocks.
+ * Queries the standby site: the nodes that take over when the site of this node is lost. In a takeover, they create
+ * another cluster from a backup, with the same name and a later epoch. Only this node sends requests; there is no call
+ * with which the standby site could stop this site. Thread-safe; no method blocks.
  */
 public final class StandbySite {
-    /** What was found at an address that is not silent, and has no member of this node's own cluster. */
+    /**
+     * The result of querying one address of the standby site. There is none for an address that does not answer, or
+     * that belongs to a member of this node's own cluster.
+     */
     sealed interface Answer {}
 
     /**

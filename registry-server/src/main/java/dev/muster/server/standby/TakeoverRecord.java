@@ -24,17 +24,20 @@ import org.slf4j.LoggerFactory;
 public final class TakeoverRecord {
     private static final Logger LOG = LoggerFactory.getLogger(TakeoverRecord.class);
 
-    /** The maximum length of a finding received from another node. A finding only names a node and two epochs. */
+    /**
+     * The maximum length of a finding, the text that describes a takeover, when it is received from another node. A
+     * finding only names a node and two epochs.
+     */
     private static final int MAX_FINDING_CHARS = 1_000;
 
     private final DataFolder folder;
     private final PeerDiscovery discovery;
     private final CompletableFuture<String> finding = new CompletableFuture<>();
 
-    /** The other members that are known to have the finding. */
+    /** The other members that are known to have learned of the takeover. */
     private final Set<String> informed = ConcurrentHashMap.newKeySet();
 
-    /** Creates the object, with the finding that is stored in the data folder, if any. */
+    /** Creates the record, and loads the description of a takeover from the data folder if one is stored there. */
     public TakeoverRecord(DataFolder folder, PeerDiscovery discovery) {
         this.folder = folder;
         this.discovery = discovery;
@@ -51,7 +54,10 @@ public final class TakeoverRecord {
         return finding.copy();
     }
 
-    /** Stores the finding unless there is one. Blocks until it is durable. */
+    /**
+     * Stores this description of a takeover, unless a takeover is already known. Blocks until the description is
+     * durable.
+     */
     synchronized void learn(String text) {
         if (finding.isDone()) {
             return;
@@ -64,7 +70,7 @@ public final class TakeoverRecord {
         finding.complete(text);
     }
 
-    /** Takes the finding from the request of another member, if it has one. */
+    /** Learns of a takeover from the request of another member, if the request reports one. */
     public void hear(IdentifyRequest request) {
         hear(request.getNode(), request.getClusterId(), request.getReplaced());
     }
@@ -104,7 +110,7 @@ public final class TakeoverRecord {
                         .toList());
     }
 
-    /** Returns whether all of these members have the finding. */
+    /** Returns whether all of these members are known to have learned of the takeover. */
     boolean isKnownTo(List<Peer> others) {
         return others.stream().allMatch(peer -> informed.contains(peer.node()));
     }

@@ -97,8 +97,8 @@ public final class DataFolder implements AutoCloseable {
                 emptyFolder(root.resolve("tmp"));
                 Files.createDirectories(root.resolve("snapshots"));
                 if (!isUnused(root, identity)) {
-                    // An operator has copied data into the folder, or a release that does not know the mark has used
-                    // it.
+                    // Removes an outdated file "waiting". It remains if an operator has copied data into the folder, or
+                    // if a release that does not know the file has used the folder.
                     DurableFile.delete(root.resolve(WAITING));
                 }
                 return new DataFolder(
@@ -139,8 +139,8 @@ public final class DataFolder implements AutoCloseable {
     }
 
     /**
-     * Marks the folder if a cluster has sent data to it, but has not admitted the node, and the configuration has
-     * another node or cluster name now. The node with the new name cannot use this data.
+     * Marks the folder for quarantine if a cluster has sent data to it, but has not admitted the node, and the
+     * configuration has another node or cluster name now. The node with the new name cannot use this data.
      */
     private static void quarantineIfNotAdmitted(Path root, String node, String clusterName) throws IOException {
         Path file = root.resolve("identity");
@@ -151,7 +151,10 @@ public final class DataFolder implements AutoCloseable {
         }
     }
 
-    /** Moves marked content away. Returns a report for the event log, empty if the folder was not marked. */
+    /**
+     * Moves the content of the folder away if it is marked for quarantine. Returns a report for the event log, empty if
+     * the folder was not marked.
+     */
     private static String moveQuarantinedContent(Path root, String node, String clusterName) throws IOException {
         Quarantine quarantine = new Quarantine(root);
         if (!quarantine.isMarked()) {

@@ -15,11 +15,12 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Decides whether BoringSSL answers the handshakes of clients, for which it needs a fraction of the processor time of the JDK. Stateless.
+ * Decides whether BoringSSL or the JDK handles the TLS handshakes of clients. BoringSSL needs a fraction of the JDK's
+ * CPU time for them. Stateless.
  *
- * <p>BoringSSL does not ask for certificates with keys of Ed25519 or P-521, and Netty cannot change that. A node does not know the keys
- * of its clients in advance: another tool can sign any key, also with the authority of {@code muster tls}. So BoringSSL
- * needs the consent of the operator.
+ * <p>BoringSSL does not ask for certificates with keys of Ed25519 or P-521, and Netty cannot change that. A node does
+ * not know the keys of its clients in advance: another tool can sign any key, also with the authority of
+ * {@code muster tls}. So BoringSSL is used only if the operator sets {@code tls.engine=native}.
  *
  * <p>With either engine, the JDK checks the certificates, and the Raft port uses the JDK.
  */

@@ -125,7 +125,10 @@ public final class NodeTls {
                 .flatMap(expiry -> CertificateExpiry.warning("of this node", expiry, now));
     }
 
-    /** When the certificate of this {@code node} and the last trusted {@code authority} expire; empty without TLS. */
+    /**
+     * Returns two expiry times: that of this node's certificate under the key {@code node}, and the latest one of the
+     * trusted certificate authorities under the key {@code authority}. Empty without TLS.
+     */
     public Map<String, Instant> certificateExpiry() {
         return credentials.map(newest -> expiry(newest.get())).orElse(Map.of());
     }

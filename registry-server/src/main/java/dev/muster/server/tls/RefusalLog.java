@@ -19,11 +19,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs why handshakes at a port have failed, or why it has closed connections. Each kind gets at most one line in
- * {@link #INTERVAL}, whatever the number of clients. Thread-safe.
+ * Logs why handshakes at a port have failed, or why it has closed connections. Each kind of failure gets at most one
+ * line in {@link #INTERVAL}, whatever the number of clients. Thread-safe.
  *
- * <p>A line has address and reason, and counts the omitted ones. An expired connection is logged at the level INFO,
- * because it also follows a timely renewal.
+ * <p>A line contains the peer's address, the reason, and the number of lines that were suppressed before it. Closing a
+ * connection for an expired certificate is logged at the level INFO, because it also happens if the client has renewed
+ * its certificate in time.
  */
 final class RefusalLog {
     static final Duration INTERVAL = Duration.ofSeconds(10);
@@ -45,8 +46,8 @@ final class RefusalLog {
     private final Line alerts = new Line(LOG::warn, "been refused in the TLS handshake by");
 
     /**
-     * Logged at INFO, because a connection also expires after a timely renewal. After a missed renewal, the next
-     * handshake causes a warning.
+     * Connections that were closed because their certificate expired. Logged at INFO, because that also happens if the
+     * certificate was renewed in time. If it was not, the next handshake fails and causes a warning.
      */
     private final Line expiries = new Line(LOG::info, "closed its connection with");
 

@@ -309,9 +309,9 @@ public final class WatchHub implements ReplicaListener {
     }
 
     /**
-     * Sends progress frames to the streams that are due. Does not wait for the read barrier: if that has not completed,
-     * the frames contain the higher age. Sends a limited number of frames at once and schedules the next batch, because
-     * many frames would delay the frames with changes.
+     * Sends progress frames to the streams that are due. Does not wait for the read barrier: if the barrier has not
+     * completed, the frames report a higher age of the state. Sends a limited number of frames at once and schedules
+     * the next batch, because many progress frames would delay the frames with changes.
      */
     private void sendProgress() {
         long age = freshness.ageMillis();

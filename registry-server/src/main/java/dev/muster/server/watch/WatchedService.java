@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class WatchedService {
     /**
-     * The size of each cache. The copies of the watchers are at few different revisions, so a small cache is enough.
+     * The maximum number of entries in each of the two caches, for changes and for delta frames. A small cache is
+     * enough, because the clients' copies of the service are at few different revisions.
      */
     private static final int MAX_CACHED_DELTAS = 8;
 
@@ -140,8 +141,9 @@ final class WatchedService {
     }
 
     /**
-     * Whether two versions of the service have the same list of instances. A removed service was empty before, unless
-     * the registry discarded its tombstones between the two versions.
+     * Whether two versions of the service are known to have the same list of instances. If the service no longer
+     * exists, the list is unchanged only if it was empty before. It usually was, unless the registry removed the
+     * instances and discarded their tombstones between the two versions.
      */
     private static boolean sameList(@Nullable ServiceEntry before, @Nullable ServiceEntry now) {
         if (before == null) {

@@ -123,8 +123,8 @@ public final class MemberGossip implements AutoCloseable {
 
     /**
      * Pings the member on an open connection if its last answer is overdue. An ordinary ping also tests new
-     * connections, and fails if a firewall, the name service or a lack of file descriptors prevents them. A leader
-     * still has to know the health of the member, because a transfer works on the open connections.
+     * connections, and fails if a firewall, DNS or a lack of file descriptors prevents them. A leader has to know the
+     * health of the member even then, because a leadership transfer needs only the open connections.
      */
     @GuardedBy("this")
     private void pingIfOverdue(Peer member) {
@@ -158,7 +158,10 @@ public final class MemberGossip implements AutoCloseable {
         return wasAnswered(ping) && ping.join().roundTrip().compareTo(QUICK) < 0;
     }
 
-    /** The newest ping of this member, see {@link RaftPortPinger#ping}. */
+    /**
+     * Returns the result of the newest ping of this member, which may still be running. Starts a ping if there was
+     * none. The future fails if the member does not answer.
+     */
     public CompletableFuture<PingReply> newest(Peer member) {
         return newest.computeIfAbsent(member, this::connectAndPing);
     }
@@ -173,14 +176,20 @@ public final class MemberGossip implements AutoCloseable {
         return largePings.ask(member.raftAddress(), PingTopic.LARGE, new byte[LARGE_BYTES], LARGE_TIMEOUT);
     }
 
-    /** Asks what the member observes now. Empty if the member does not answer, or has an older release. */
+    /**
+     * Asks the member for its current {@link PeerView}, which tells, for example, whether it has lost its leader. Empty
+     * if the member does not answer, or runs an older release that does not know the question.
+     */
     public CompletableFuture<Optional<PeerView>> view(Peer member, Duration timeout) {
         return ports.ask(member.raftAddress(), PingTopic.VIEW, new byte[0], timeout)
                 .handle((answer, failure) ->
                         failure == null ? answer.flatMap(MemberGossip::parseView) : Optional.empty());
     }
 
-    /** See {@code SilentLeader.Peers#claimTurn}. */
+    /**
+     * Asks the member not to stand for election against the leader of this term, so that this node can stand without a
+     * split vote. Completes with false only if the member answers that an election has already begun.
+     */
     public CompletableFuture<Boolean> claimTurn(Peer member, long term, Duration timeout) {
         return ports.ask(member.raftAddress(), PingTopic.TURN, Longs.toByteArray(term), timeout)
                 .handle((answer, failure) -> failure != null || answer.isEmpty() || answer.get().length == 0);

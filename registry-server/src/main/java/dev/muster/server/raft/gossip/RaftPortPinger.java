@@ -23,8 +23,9 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.util.function.CheckedSupplier;
 
 /**
- * Pings the Raft ports of other nodes, on the idle connections that {@link PeerConnector} keeps: a TLS handshake each second would take a
- * considerable part of a small machine. The pings also ensure that an election finds a working connection.
+ * Pings the Raft ports of other nodes, on the idle connections that {@link PeerConnector} keeps. New connections would
+ * need a TLS handshake each second, which takes a considerable part of a small machine's CPU time. The pings also
+ * ensure that an election finds a working connection.
  *
  * <p>Thread-safe; each running ping occupies a thread.
  */

@@ -3,11 +3,13 @@
  * Pings and notices between the Raft ports of the members, outside the messages of Raft.
  *
  * <p>The ping for the health of a member also tests new connections. If its answer is overdue, a further ping uses only
- * an open connection, so that a leader knows its successors although new connections fail.
+ * an open connection, so that a leader knows which members could succeed it even if new connections fail.
  *
- * <p>Views of peers, turns in an election, complaints and notices of congestion are pings with a {@code PingTopic}.
- * Nodes up to 0.5.0 refuse these, and a refusal is no evidence. Entries for such a follower have a reply timeout of
- * 60 s. Such a leader never sends frequent heartbeats, so followers expect them only from feature level 6 on.
+ * <p>Other messages are pings with a {@code PingTopic}: requests for a {@code PeerView}, claims of the turn to stand
+ * for election, complaints about a client port, and notices of congestion. Nodes of releases up to 0.5.0 refuse these
+ * pings, and a refusal does not count as evidence of a fault. For a follower of such a release, the leader relies on
+ * the reply timeout of 60 s for log entries. A leader of such a release never sends frequent heartbeats, so followers
+ * expect them only from feature level 6 on.
  */
 @NullMarked
 package dev.muster.server.raft.gossip;

@@ -12,11 +12,16 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Detects that the links of a leader are so congested that it cannot confirm reads and renewals in time. An election
- * helps only after an offer of {@code FollowerLinkSurvey}. Confined to one thread.
+ * Detects that the links of a leader are so congested that it cannot confirm reads and renewals in time. Proposes
+ * successors only if a follower has reported fast links to a majority without the leader ({@code FollowerLinkSurvey}),
+ * because an election would not help otherwise. Confined to one thread.
  */
 public final class CongestedLeader {
-    /** {@link Congestion} that was present at the election counts as inherited until there has been none for this time. */
+    /**
+     * If there was {@link Congestion} when this node was elected, later congestion counts as inherited from the
+     * previous leader until there has been none for this time. A leader waits longer before it steps down for an
+     * inherited fault, because the last election has not cured it.
+     */
     static final Duration CALM = Duration.ofMinutes(10);
 
     private final String self;
@@ -43,7 +48,9 @@ public final class CongestedLeader {
         confirmsLate = false;
     }
 
-    /** Whether the last check has found evidence. Thread-safe. */
+    /**
+     * Whether the last check found congestion, and no timely confirmation of the leadership by a majority. Thread-safe.
+     */
     public boolean confirmsLate() {
         return confirmsLate;
     }

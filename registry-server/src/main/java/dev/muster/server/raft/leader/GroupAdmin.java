@@ -129,8 +129,8 @@ public final class GroupAdmin {
     /**
      * Transfers leadership to the first of these members that takes it. Completes when this node knows the new leader.
      *
-     * @param readiness completes when a member can take over at once. Ratis refuses writes during an attempt, and clients repeat a
-     *     transfer that has failed, so a member that is down or lags gets no attempt
+     * @param readiness completes when a member can take over at once. No transfer is attempted to a member that is down
+     *     or lags, because Ratis refuses writes during each attempt, and clients retry a failed transfer
      */
     CompletableFuture<Void> transferTo(List<String> successors, Function<Peer, CompletableFuture<Void>> readiness) {
         if (!leadership.current().leads()) {

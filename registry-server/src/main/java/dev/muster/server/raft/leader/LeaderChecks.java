@@ -32,7 +32,10 @@ public record LeaderChecks(
         MemberGossip pings,
         LeadershipController controller) {
 
-    /** Returns whether the next check has to follow soon. */
+    /**
+     * Runs all detectors once. Returns whether the next run has to follow soon, for example because a heartbeat is
+     * overdue or writes wait for a commit.
+     */
     public boolean run() {
         leadership.detectLostLeader();
         shareCongestion();

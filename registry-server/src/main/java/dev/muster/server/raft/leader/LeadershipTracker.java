@@ -147,7 +147,10 @@ public final class LeadershipTracker {
         }
     }
 
-    /** Checks the cluster id, too: the state of a backup may have the same term of another cluster. */
+    /**
+     * Whether the first command of this term is applied. Compares the cluster id, too, because a state that was
+     * restored from a backup of another cluster may have the same term number.
+     */
     private boolean isTermStarted(RegistryState state, long term) {
         return state.term() == term && state.clusterId().equals(genesis.getClusterId());
     }

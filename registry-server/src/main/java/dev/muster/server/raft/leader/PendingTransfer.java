@@ -21,7 +21,7 @@ final class PendingTransfer {
 
     private PendingTransfer() {}
 
-    /** Removes this request if Ratis still has it. A later request stays. */
+    /** Removes this ended request from Ratis if it is still pending there. Does not remove a later request. */
     static void clear(RaftServer.Division group, TransferLeadershipRequest ended) {
         try {
             @SuppressWarnings("unchecked") // Justification: only null is written.

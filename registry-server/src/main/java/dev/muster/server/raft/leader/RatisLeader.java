@@ -28,7 +28,7 @@ public final class RatisLeader implements LeadershipController.Raft, ReplicaList
     /** The maximum age of a usable ping answer. Members are pinged once a second, and a ping can take four seconds. */
     private static final Duration MAX_ANSWER_AGE = Duration.ofSeconds(5);
 
-    /** A term in which this node serves, and the monotonic time of its start. */
+    /** A term in which this node is the leader and accepts writes, and the monotonic time since which it does. */
     private record Served(long term, long since) {}
 
     private final DivisionInfo info;

@@ -18,7 +18,10 @@ import org.apache.ratis.util.LifeCycle;
  * without a request. Confined to the thread of the {@link BackgroundTasks}.
  */
 public final class ReplicaWatchdog {
-    /** The silence, in nanoseconds, that is assumed while no leader is known. It exceeds any timeout. */
+    /**
+     * The time without a message of the leader, in nanoseconds, that is assumed while no leader is known. It exceeds
+     * any timeout.
+     */
     private static final long NO_LEADER = TimeUnit.HOURS.toNanos(1);
 
     private final RaftServer.Division division;
@@ -84,11 +87,12 @@ public final class ReplicaWatchdog {
     }
 
     /**
-     * Ends the process if the Raft group has closed although this replica is open. Waits for the second check: Ratis
-     * reports the reason immediately after it has closed the group, and that report ends the process with a better
-     * message. Ratis also closes the group of a leader that has removed itself from the members.
+     * Ends the process if the Raft group has closed although this replica is open. Acts only in the check after the one
+     * that found the group closed: Ratis reports the reason immediately after it has closed the group, and that report
+     * ends the process with a better message.
      *
-     * @param removal the message for the operator in that case
+     * @param removal the message for the operator if this node is no longer a member. Ratis also closes the group of a
+     *     leader that has removed itself from the members
      */
     public void checkGroupIsOpen(String removal) {
         boolean wasClosed = groupClosed;

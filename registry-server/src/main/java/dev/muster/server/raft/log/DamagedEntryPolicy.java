@@ -15,12 +15,14 @@ import org.apache.ratis.server.protocol.TermIndex;
 /**
  * Decides what a node does if its own copy of a log entry is damaged. Thread-safe.
  *
- * <p>A leader that has to send such an entry yields, because another node may have an intact copy. The leader yields
- * only once for all entries that it has, so damage on all nodes causes no endless elections. If the node leads again or
- * still, it sends a snapshot in place of a committed entry. It sends any other entry as it is, to be skipped.
+ * <p>A leader that has to send such an entry gives up its leadership, because another node may have an intact copy. It
+ * does so only once for all entries that it has at that time, so damage on all nodes causes no endless elections. If
+ * the node remains the leader or is elected again, it sends a snapshot in place of a committed entry. It sends an
+ * uncommitted entry with its damage, and the nodes skip that entry when they apply the log.
  *
- * <p>An entry that has changed in memory is neither skipped nor sent, because the disk probably has an intact copy. The
- * process ends instead. The next process never ends for the same entry, and neither does the only member of a cluster.
+ * <p>An entry that was damaged in memory after it had entered the log is neither skipped nor sent, because the disk
+ * probably has an intact copy. The process exits instead. After the restart it never exits for the same entry again.
+ * The only member of a cluster never exits for a damaged entry.
  */
 public final class DamagedEntryPolicy {
     /** What the leader does for a follower that needs the entry. */
@@ -39,7 +41,10 @@ public final class DamagedEntryPolicy {
         /** Steps down because of this problem, and leaves the next election to the others. */
         void stepDown(String problem);
 
-        /** Transfers the leadership to any member but this one. Completes when that has succeeded or failed. */
+        /**
+         * Transfers the leadership to any member except {@code follower}. Completes when the transfer has succeeded or
+         * failed.
+         */
         CompletableFuture<?> transferLeadershipExceptTo(RaftPeerId follower, String problem);
 
         /** Begins to write a snapshot that covers this applied entry. */
@@ -144,7 +149,8 @@ public final class DamagedEntryPolicy {
                 + problem + "); if the majority has applied them, this node will stop and rejoin");
         skip.run();
         if (verifier.wasIntact(position)) {
-            // The disk may have an intact copy, whose replay would change the outcomes of later entries.
+            // Takes a snapshot so that a restart does not replay the skipped entry. The disk may have an intact copy of
+            // it, whose replay would change the outcomes of later entries.
             node.takeSnapshot(entry.getIndex());
         }
     }

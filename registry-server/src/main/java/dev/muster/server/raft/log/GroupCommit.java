@@ -267,8 +267,8 @@ public final class GroupCommit implements AutoCloseable {
     }
 
     /**
-     * Sets the time of the stamp, and the term if the command has none. A command with a term was decided in that term
-     * and must only be executed in it.
+     * Returns {@code original} with the time of {@code stamp}, and with the term of {@code stamp} if it has none. An
+     * existing term is kept, because the command was decided in that term and must only be executed in it.
      */
     private static Stamp withTimeAndTerm(Stamp original, Stamp stamp) {
         Stamp.Builder result = original.toBuilder().setTimeMillis(stamp.getTimeMillis());

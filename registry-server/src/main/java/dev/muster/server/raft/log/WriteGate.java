@@ -7,7 +7,10 @@ import dev.muster.v1.Reason;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Rejects the commands of clients while a reason is set. Commands of the nodes themselves pass. Thread-safe. */
+/**
+ * Blocks the writes of clients: rejects their commands with UNAVAILABLE from when {@link #setReason} sets a reason
+ * until it clears the reason. Internal commands of the nodes are never rejected. Thread-safe.
+ */
 public final class WriteGate {
     private volatile @Nullable ReplicaException error;
 

@@ -62,8 +62,9 @@ public final class MetadataPreflight {
     }
 
     /**
-     * Whether these members are newer than the copy, which is possible because the copy is written afterwards. Equal
-     * members with a higher index count as damaged: Ratis would ignore every later change with a lower index.
+     * Whether the members in the file of Ratis are a later configuration than the copy, which is possible because the
+     * copy is written after the file. The same members with a higher log index count as damage: with a wrong index,
+     * Ratis would ignore every later membership change that has a lower one.
      */
     private static boolean isNewer(LogEntryProto found, LogEntryProto copy) {
         return found.getIndex() > copy.getIndex()

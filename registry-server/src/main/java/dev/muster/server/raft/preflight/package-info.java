@@ -8,10 +8,11 @@
  *
  * <p>Ratis refuses a log whose last entry was torn by a power failure, takes a vanished log for empty, and stores votes
  * and members without checksums. So a node keeps checksummed copies, and a durable mark up to which its log was
- * certainly good. Revisit when Ratis does that.
+ * certainly good. Revisit this decision when Ratis has such checks itself.
  *
- * <p>Rejected: cutting every damaged tail (loses confirmed entries); refusing every one (each power failure replaces a
- * node); a mark at the fsynced index (a new leader may truncate uncommitted entries).
+ * <p>Rejected: truncating every damaged end of a log (loses confirmed entries); refusing every such log (each power
+ * failure would require a node to be replaced); a durable mark at the fsynced index (a new leader may truncate
+ * uncommitted entries).
  */
 @NullMarked
 package dev.muster.server.raft.preflight;

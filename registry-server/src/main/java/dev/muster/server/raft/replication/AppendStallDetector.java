@@ -16,7 +16,11 @@ import java.util.function.Supplier;
  * <p>Only answers count, and not the time between them, so the pause of a process is no evidence. Thread-safe.
  */
 final class AppendStallDetector {
-    /** After so many idle answers the connection is replaced. The number doubles until a reply arrives. */
+    /**
+     * The connection for entries is replaced after this many idle answers, in which the follower reports that it
+     * neither receives nor processes a request. The number doubles with each replacement, up to a limit, until the
+     * follower replies to the entries.
+     */
     static final int REPLACE_AFTER = 3;
 
     /**
@@ -70,8 +74,8 @@ final class AppendStallDetector {
     }
 
     /**
-     * Called when the connection is established. Suspends the wait, because the leader now reads its disk, which says
-     * nothing about the link.
+     * Called when the connection is established. Stops waiting for a reply until the next attempt, because the leader
+     * now reads its disk, and the time for that says nothing about the link.
      */
     synchronized void onConnected() {
         isWaiting = false;
@@ -95,13 +99,19 @@ final class AppendStallDetector {
         wasRejected = true;
     }
 
-    /** Requests a query after the next heartbeat, because the leader has to know which members the follower reaches. */
+    /**
+     * Makes the leader query the follower after the next heartbeat even if no reply is overdue. The answer tells which
+     * members the follower reaches, and thus whether it could win an election.
+     */
     synchronized void requestView() {
         // A pending request causes queries anyway, and additional ones would replace its connection too early.
         isViewNeeded = !isWaiting;
     }
 
-    /** Whether the leader has to ask the follower now. With the default timeout, it asks every 200 ms. */
+    /**
+     * Whether the leader has to query the follower now; if so, the query counts as sent. While a reply is overdue, a
+     * query is due every 200 ms with the default election timeout.
+     */
     synchronized boolean takeQuestion() {
         long now = nanos.getAsLong();
         boolean isDue = isViewNeeded
@@ -119,7 +129,8 @@ final class AppendStallDetector {
         view = answer;
         if (progresses) {
             wasRejected = false;
-            // A new connection may deliver the beginning of the request again, and then fail like the old one.
+            // The first progress after a replacement does not reset the count: a new connection may deliver the
+            // beginning of the request again, and then fail like the old one.
             idleAnswers = isRepeating ? idleAnswers : 0;
             isRepeating = false;
             idleOnConnection = 0;

@@ -16,15 +16,16 @@ import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * Detects that a leader cannot commit: its entries reach no majority, or its writes have no result for any other reason. A step-down helps only if the other members can elect one of them: a leader that
- * cannot commit still serves reads and renewals, which it could not in a new term.
+ * Detects that a leader cannot commit: its entries reach no majority, or its writes have no result for any other
+ * reason. Proposes a successor only if the other members can elect one without this leader. Otherwise a step-down would
+ * do harm: a leader that cannot commit still serves reads and renewals, which it could not do in a new term.
  *
  * <p>One thread runs {@link #check}; the other methods are thread-safe.
  */
 public final class CommitProgress {
     /**
-     * The number of election timeouts without progress after which pending writes count as a fault. A failed leadership
-     * transfer blocks writes for two.
+     * The number of election timeouts without progress after which pending writes count as a fault. It exceeds the two
+     * election timeouts for which a failed leadership transfer blocks writes.
      */
     static final int PATIENCE = 5;
 
@@ -54,7 +55,10 @@ public final class CommitProgress {
         this.lastCommit = lastCheck;
     }
 
-    /** Returns the flow for a new appender. */
+    /**
+     * Creates the stall detector for a new log appender of this follower. It replaces the follower's previous detector
+     * in the checks of this object.
+     */
     public AppendStallDetector newFlow(RaftPeerId follower) {
         AppendStallDetector flow = new AppendStallDetector(timeouts::min, nanos);
         flows.put(follower, flow);

@@ -68,7 +68,8 @@ public final class EntryReader {
             if (index == unreadableIndex) {
                 throw new DamagedException("its segment is unreadable: " + Throwables.getRootCause(e), e);
             }
-            // A single read also fails if Ratis renames or purges the segment at that moment.
+            // Only a second failure at the same index counts as damage. One read can also fail because Ratis renames or
+            // purges the segment at that moment.
             unreadableIndex = index;
             throw e;
         }

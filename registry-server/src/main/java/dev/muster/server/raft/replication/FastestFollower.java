@@ -14,11 +14,13 @@ import org.jspecify.annotations.Nullable;
  * Finds the follower that answers first. A leader of three nodes needs only this one for a majority, so the other one can be asked
  * later and less often. The choice affects only when requests are sent, never what counts as a majority.
  *
- * <p>Requests have rising numbers. A follower is chosen when it is the first to answer one, so the other follower takes over as soon
- * as it overtakes the chosen one. A choice ends after {@link #TENURE}; both then start at the same time again. Thread-safe.
+ * <p>Requests have increasing numbers. A follower is chosen when it is the first to answer a request, so the other
+ * follower takes over as soon as it overtakes the chosen one. A choice expires after {@link #TENURE}; both followers
+ * then get the next request at the same time. Thread-safe.
  *
- * <p>Most of the cost of an entry or a read barrier is in its messages. The other follower must not lag much, though,
- * because its watches and reads wait. Saving thread changes inside Ratis instead would need reflection in each write.
+ * <p>Asking the slower follower less often pays because messages are most of the cost of an entry or a read barrier.
+ * That follower must not lag much, though, because its watches and reads wait for the entries. The alternative, to save
+ * thread switches inside Ratis, would need reflection in each write.
  */
 final class FastestFollower {
     static final Duration TENURE = Duration.ofSeconds(1);

@@ -55,7 +55,8 @@ public final class LeaderConfirmations {
     private final Queue<Waiter> waiters = new ArrayDeque<>();
 
     private final RuntimeException notLeaderError;
-    // Tracked separately, because a follower with a slow disk may still be the first to confirm.
+    // The follower that confirms the leadership first is tracked separately from the one that stores entries first,
+    // because a follower with a slow disk may still be the first to confirm.
     private final FastestFollower confirming;
     private final FastestFollower storing;
 
@@ -90,8 +91,8 @@ public final class LeaderConfirmations {
     private record Waiter(long ticket, CompletableFuture<Void> done) {}
 
     /**
-     * A counter value that identifies the barriers started before a request was created, and the time at which it was
-     * drawn.
+     * The ticket of an append request: the value of the ticket counter when the request was created, and the monotonic
+     * time of that moment. A reply to the request confirms the read barriers whose tickets are not higher.
      */
     public record Ticket(long number, long nanos) {}
 

@@ -56,9 +56,9 @@ import org.slf4j.LoggerFactory;
  * <p>Ratis tells a follower of a commit only with the next entry or heartbeat, which would delay its watches. So a lone entry goes to each
  * follower at once, and so does its commit.
  *
- * <p>Under load ({@link AppendLoadDetector}), a commit waits briefly for the next entries, which halves the messages for a client that writes one
- * after another. While commits need only the {@link FastestFollower}, the other one then receives its entries a few milliseconds later.
- * Several entries and their commit share one message and one fsync.
+ * <p>Under load ({@link AppendLoadDetector}), a commit waits briefly for the next entries, which halves the messages
+ * for a client that writes one after another. While commits need only the {@link FastestFollower}, the other follower
+ * then receives its entries a few milliseconds later. Several entries and their commit share one message and one fsync.
  */
 public final class PeerAppender extends LogAppenderBase {
     private static final Logger LOG = LoggerFactory.getLogger(PeerAppender.class);
@@ -98,7 +98,10 @@ public final class PeerAppender extends LogAppenderBase {
     /** Detects load, under which entries are batched. Confined to the sender thread. */
     private final AppendLoadDetector pace = new AppendLoadDetector(System.nanoTime());
 
-    /** Whether the commit of the last entries is sent as soon as it is known. */
+    /**
+     * Whether the follower is told as soon as the last sent entries are committed. False under load, when the commit
+     * index waits to be sent with the next entries.
+     */
     private volatile boolean commitIsUrgent;
 
     private volatile Thread sender = Thread.currentThread();
@@ -211,7 +214,8 @@ public final class PeerAppender extends LogAppenderBase {
                 try {
                     sendNext();
                 } catch (IOException | RuntimeException e) {
-                    // An exception would make Ratis create another appender, which treats the follower as a new one.
+                    // The exception is not rethrown: Ratis would create another appender, which treats the follower as
+                    // a new one.
                     LOG.debug("{}: {}", this, e.toString());
                     pause(RETRY_NANOS);
                 }

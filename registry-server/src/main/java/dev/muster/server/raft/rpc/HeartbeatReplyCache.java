@@ -10,8 +10,8 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers a heartbeat that equals the previous one from a cached reply. Each read barrier of the leader sends a
- * heartbeat, and Ratis answers on a second thread.
+ * Answers a heartbeat that equals the previous one from a cached reply, without Ratis. That speeds up reads: each read
+ * barrier of the leader sends a heartbeat, and Ratis would pass each heartbeat to a second thread.
  *
  * <p>A barrier only needs to know that this node has not voted in a later term. Ratis raises the term before it votes,
  * so an unchanged term proves that, whatever the clock says. Thread-safe.

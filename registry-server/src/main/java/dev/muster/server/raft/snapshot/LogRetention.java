@@ -10,17 +10,17 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Determines how much of the log is kept below the older snapshot, so that a node that was away for a short time does
- * not need a complete snapshot. The newest segments are kept until they have the configured size. The limit is in
- * bytes, not in entries, because a node reads the log at its start, and an entry may contain a single clock command or
- * a thousand registrations. Stateless.
+ * Determines how much of the log is kept below the older of the stored snapshots, so that a node that was away for a
+ * short time does not need a complete snapshot. The newest segments below that snapshot are kept until they total
+ * {@link #bytesToKeep}. The limit is in bytes, not in entries, because a node reads the log at its start, and an entry
+ * may contain a single clock command or a thousand registrations. Stateless.
  */
 public final class LogRetention {
     private LogRetention() {}
 
     /**
-     * The ratio of the snapshot size to the retained log. Loading a snapshot takes less time than reading and applying
-     * log entries of a quarter of its size.
+     * The retained log is limited to the snapshot size divided by this number. A follower that lacks more entries
+     * catches up faster by loading the snapshot than by reading and applying them.
      */
     private static final int SNAPSHOT_TO_LOG = 4;
 

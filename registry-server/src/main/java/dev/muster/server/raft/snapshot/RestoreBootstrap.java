@@ -24,8 +24,8 @@ import org.apache.ratis.server.protocol.TermIndex;
  */
 public final class RestoreBootstrap {
     /**
-     * The position of the first snapshot, before every entry that the first leader appends. The term is 1, because a
-     * node in term 0 counts as one with an empty log, and other nodes like it do not elect it.
+     * The log position of the first snapshot, before every entry that the first leader appends. The term is 1, because
+     * a node in term 0 counts as having an empty log, and the other founders would not elect it.
      */
     static final TermIndex POSITION = TermIndex.valueOf(1, 1);
 

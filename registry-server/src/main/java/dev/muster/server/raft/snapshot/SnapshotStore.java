@@ -135,8 +135,9 @@ public final class SnapshotStore implements StateMachineStorage {
     }
 
     /**
-     * Reads and verifies a snapshot that should contain the known state; see {@link SnapshotCodec} for the memory that
-     * this saves.
+     * Reads a snapshot and verifies its position and hashes. The snapshot is expected to contain the state
+     * {@code known}: to save memory, {@link SnapshotCodec} reuses the equal objects of that state instead of creating
+     * them again.
      */
     static LocatedState read(InputStream in, TermIndex position, RegistryState known) throws IOException {
         SnapshotCodec.Snapshot snapshot = SnapshotCodec.read(in, known);

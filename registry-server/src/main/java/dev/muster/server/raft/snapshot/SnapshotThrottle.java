@@ -66,7 +66,10 @@ public final class SnapshotThrottle {
         };
     }
 
-    /** Returns the pause after a step of so many bytes. A slow step earns no credit, because making up for it would be a burst. */
+    /**
+     * Returns how long to pause after writing or reading this many bytes. A step that was slower than the rate limit
+     * does not shorten later pauses, because catching up would cause a burst.
+     */
     long pauseNanos(int bytes) {
         long now = nanoClock.getAsLong();
         long pause = Math.max(0, stepStartNanos + timeFor(bytes, bytesPerSecond).toNanos() - now);

@@ -19,10 +19,10 @@ import java.util.function.Supplier;
  * <p>A node with few writes, and one that stops, has time to spare. It writes a snapshot as soon as that shortens its
  * next start.
  *
- * <p>The nodes of a cluster apply the same bytes and become quiet at the same moment, so they take
- * {@linkplain Turn turns}. Each node shortens its first period to a different fraction, and a quiet node leaves time
- * for the {@linkplain SnapshotThrottle paced} snapshots of the nodes before it. While one of them is busy with its disk,
- * the others have a majority.
+ * <p>The nodes of a cluster apply the same entries, so their snapshots would all be due at the same moment. They
+ * therefore take {@linkplain Turn turns}, so that the others form a majority while one node is busy with its disk.
+ * After its start, each node takes its first snapshot at a different fraction of the limits. A node with few writes
+ * leaves time for the {@linkplain SnapshotThrottle rate-limited} snapshots of the nodes before it.
  */
 public final class SnapshotTrigger {
     /**
@@ -45,7 +45,7 @@ public final class SnapshotTrigger {
     private static final Duration CALM_TIME = Duration.ofSeconds(2);
 
     /**
-     * The place of this node among the members.
+     * The position of this node in the list of members. It staggers the snapshots of the nodes.
      *
      * @param position the number of members before this node
      */
@@ -141,8 +141,9 @@ public final class SnapshotTrigger {
     }
 
     /**
-     * Returns how long writes must have been few before this node takes its snapshot, leaving time for the nodes before
-     * it. A snapshot is estimated at the size of the newest one plus the log since then, or less.
+     * Returns how long the write rate must have been low before this node takes its snapshot. The time includes one
+     * snapshot for each member before this node. The size of a snapshot is estimated as at most that of the newest one
+     * plus the log since then.
      */
     @GuardedBy("this")
     private Duration waitForTurn(long bytes) {
@@ -151,8 +152,10 @@ public final class SnapshotTrigger {
     }
 
     /**
-     * Whether the snapshot that is being written has to finish quickly. Its state keeps all objects in memory that later writes have
-     * replaced, or all of them after the leader has sent a newer snapshot. It also holds up the next snapshot.
+     * Whether the snapshot that is being written has to finish at full speed: the next one is due, the log has grown by
+     * {@link #MIN_BYTES}, or the leader has sent a newer snapshot. A slow snapshot delays the next one, and retains
+     * memory: the objects of its state that later writes have replaced, or the whole state after a snapshot from the
+     * leader.
      */
     public synchronized boolean isUrgent(long index, long bytes) {
         return isDue(index, bytes) || bytes - lastBytes >= MIN_BYTES || newestIndex.getAsLong() > lastIndex;

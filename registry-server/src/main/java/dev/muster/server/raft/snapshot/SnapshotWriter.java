@@ -48,7 +48,9 @@ public final class SnapshotWriter implements AutoCloseable {
     @GuardedBy("this")
     private SnapshotThrottle pace;
 
-    /** Purges the part of the log that is not needed with the older snapshot. */
+    /**
+     * Purges the log entries that are not needed even if the node has to start from the older of its stored snapshots.
+     */
     public interface Purge {
         void purgeBelow(long olderSnapshotIndex) throws IOException;
     }
@@ -69,7 +71,10 @@ public final class SnapshotWriter implements AutoCloseable {
         this.pace = new SnapshotThrottle(System::nanoTime, bytesPerSecond);
     }
 
-    /** Writes a snapshot, or joins the one that is being written. It is {@linkplain SnapshotThrottle paced} until {@link #hurry} is called. */
+    /**
+     * Starts to write a snapshot, or returns the future of the one that is being written. Writing is
+     * {@linkplain SnapshotThrottle rate-limited} until {@link #hurry} is called.
+     */
     public synchronized CompletableFuture<SnapshotTaken> write() {
         CompletableFuture<SnapshotTaken> current = running;
         if (current == null || current.isDone()) {

@@ -20,8 +20,9 @@ public final class StoredEpoch {
     private StoredEpoch() {}
 
     /**
-     * A position of the epoch. If the node has only the backup from which its cluster was restored, this is the earliest position at
-     * which the epoch can begin. Empty if the node has not received the state of its cluster yet.
+     * Returns the number of the cluster's current epoch and a revision in it, according to the data folder. If the node
+     * has only the backup from which its cluster was restored, this is the earliest position at which the epoch can
+     * begin. Empty if the node has not received the state of its cluster yet.
      *
      * @throws StorageException if the data folder cannot be read
      */

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes snapshots when they are due or requested, and purges the log entries that they replace. A snapshot is paced, unless a caller
- * waits for it or it is {@linkplain SnapshotTrigger#isUrgent urgent}. Thread-safe.
+ * Takes snapshots when they are due or requested, and purges the log entries that they replace. Writing a snapshot is
+ * rate-limited, unless a caller waits for it or it is {@linkplain SnapshotTrigger#isUrgent urgent}. Thread-safe.
  */
 public final class SnapshotScheduler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotScheduler.class);
@@ -67,7 +67,10 @@ public final class SnapshotScheduler implements AutoCloseable {
                 RaftGroupConfig.GROUP, stateMachine::located, snapshots, this::purge, bytesPerSecond, metrics);
     }
 
-    /** Writes a snapshot of the current state at full speed. One that is being written is finished first, and may be older. */
+    /**
+     * Writes a snapshot of the current state at full speed. If a snapshot is already being written, it is finished
+     * first, and a second one follows if it lacks entries that were applied before this call.
+     */
     public CompletableFuture<SnapshotTaken> take() {
         long index = stateMachine.located().index();
         return writeQuickly()
@@ -75,7 +78,10 @@ public final class SnapshotScheduler implements AutoCloseable {
                         taken -> taken.index() < index ? writeQuickly() : CompletableFuture.completedFuture(taken));
     }
 
-    /** Begins to write a snapshot that replaces this applied entry. */
+    /**
+     * Begins to write a snapshot that covers the applied entry with this index, so that this damaged entry is no longer
+     * needed.
+     */
     public void takeThrough(long index) {
         take().exceptionally(failure -> {
             String problem = Failures.unwrap(failure).toString();

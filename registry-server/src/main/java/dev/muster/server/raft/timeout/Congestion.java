@@ -8,10 +8,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks whether messages of the leader wait in the queues of a thin link. Such queues also drop heartbeats, and TCP
- * needs seconds to repeat them, so {@link ElectionTimeouts} are longer meanwhile. Only messages that arrive late count
- * as evidence: a lost host, a cut link and a single pause cause none. The node with the evidence tells the other
- * members. Thread-safe.
+ * Tracks whether messages of the leader wait in the queues of a low-bandwidth link. Such queues also drop heartbeats,
+ * and TCP needs seconds to retransmit them, so {@link ElectionTimeouts} are longer meanwhile. Only messages that arrive
+ * late count as evidence of congestion: a lost host, a broken link and a single process pause do not. The node that
+ * observes the evidence tells the other members. Thread-safe.
  */
 public final class Congestion {
     private static final Logger LOG = LoggerFactory.getLogger(Congestion.class);
@@ -20,8 +20,8 @@ public final class Congestion {
     static final Duration LASTS = Duration.ofSeconds(10);
 
     /**
-     * How long after the last evidence congestion is extended while there is no leader. No new evidence arises then,
-     * but votes wait in the same queues.
+     * While there is no leader, congestion is assumed to continue for up to this time after the last evidence of it.
+     * Without a leader no new evidence arises, but votes wait in the same queues.
      */
     static final Duration LASTS_WITHOUT_LEADER = Duration.ofSeconds(30);
 

@@ -13,12 +13,13 @@ import org.slf4j.LoggerFactory;
  * The election timeouts of this node: the configured ones, or longer ones while the machine or the network is overloaded.
  *
  * <p>On an overloaded machine, a living leader can be silent for longer than the configured timeout. Its followers then
- * elect another one, which fails in the same way, and no write succeeds. Two observations show this: one election follows
- * the other, or this process itself is stopped again and again. The timeouts then become four times as long, repeatedly, up
+ * elect another one, which fails in the same way, and no write succeeds. Two observations indicate such an overload:
+ * frequent elections, or frequent pauses of this process. The timeouts then become four times as long, repeatedly, up
  * to {@link #LONGEST}. They are halved every 30 s while the leader is heard often enough for the shorter ones.
  * {@link Congestion} lengthens them, too, but only while it lasts.
  *
- * <p>The limits are above what failing nodes, restarts and faulty networks cause. Thread-safe.
+ * <p>The thresholds for elections and pauses are higher than the numbers that failing nodes, restarts and faulty
+ * networks cause. Thread-safe.
  */
 public final class ElectionTimeouts {
     private static final Logger LOG = LoggerFactory.getLogger(ElectionTimeouts.class);
@@ -30,7 +31,10 @@ public final class ElectionTimeouts {
 
     private static final int GROWTH = 4;
 
-    /** Timeouts are long enough if they are this many times as long as the longest silence. */
+    /**
+     * The safety margin for shortening the timeouts: they are halved only if the halved minimum exceeds this multiple
+     * of the longest recent gap in the contact with the leader.
+     */
     private static final int MARGIN = 3;
 
     private final Duration configuredMin;
@@ -100,8 +104,8 @@ public final class ElectionTimeouts {
     }
 
     /**
-     * The silence after which a follower gives up its leader. Congestion does not lengthen it if this follower has
-     * quick links to a majority without the leader.
+     * The time without a message of the leader after which a follower considers the leader lost. Congestion does not
+     * lengthen this time if the follower has fast links to a majority without the leader.
      */
     public Duration patienceWithLeader() {
         return congestion.betterLinks().areOwn() ? configuredMax.multipliedBy(factor) : max();
@@ -121,8 +125,9 @@ public final class ElectionTimeouts {
     }
 
     /**
-     * Whether a follower must not ask for pre-votes after this silence of its leader. The timer of Ratis may have started
-     * before the congestion, with the configured timeout.
+     * Whether a follower that has not heard its leader for this time has to keep waiting because of congestion, and
+     * must not ask for pre-votes. This check is needed because the election timer of Ratis may have started before the
+     * congestion, with the shorter configured timeout.
      */
     public boolean awaitsSlowLeader(long silenceNanos) {
         return congestion.isPresent()
@@ -131,12 +136,13 @@ public final class ElectionTimeouts {
     }
 
     /**
-     * Called by the {@code CheckTimer}.
+     * Lengthens or shortens the timeouts according to these observations. Called periodically by the
+     * {@code CheckTimer}.
      *
      * @param currentTerm the term of this node
-     * @param silence how long this node has not heard its leader, or, as the leader, no majority, in nanoseconds
-     * @param pause how long the thread of the caller had nothing to do, in nanoseconds. If this is much longer than the
-     *     interval, the process was stopped
+     * @param silence how long this node has not heard its leader, or, as the leader, a majority, in nanoseconds
+     * @param pause how long the calling thread was idle before this call, in nanoseconds. If this is much longer than
+     *     the interval of the checks, the process was paused
      */
     public synchronized void check(long currentTerm, long silence, long pause) {
         long now = nanos.getAsLong();

@@ -33,12 +33,15 @@ public final class FailoverTimings {
         electionStart = NEVER;
     }
 
-    /** Called for each message of a leader that has entries, before {@link #onLeaderContact}. */
+    /** Called for each message of a leader that contains log entries, before {@link #onLeaderContact}. */
     public synchronized void onEntries() {
         lastEntries = nanos.getAsLong();
     }
 
-    /** The time from the last entries to the last contact, in nanoseconds. */
+    /**
+     * The time between the leader's last message with log entries and its last message of any kind, in nanoseconds;
+     * {@code Long.MAX_VALUE} if one of them is unknown.
+     */
     public synchronized long sinceEntriesNanos() {
         return lastEntries == NEVER || lastContact == NEVER ? Long.MAX_VALUE : lastContact - lastEntries;
     }

@@ -11,7 +11,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Finds out during {@link Congestion} whether an election would help: each follower times a large ping to the other
- * followers. If a majority has quick links without the leader, the follower offers to replace it. Thread-safe.
+ * followers. If a follower has fast links to a majority without the leader, it reports that to all members, as an offer
+ * to replace the leader. Thread-safe.
  */
 public final class FollowerLinkSurvey {
     /** The interval between surveys. It is long because the pings add to the load of slow links. */

@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
  * This class takes the place of the copy in the running group; to restart the group with other timeouts would make an
  * overloaded node read its log again.
  *
- * <p>Repeating the heartbeats of a silent leader on its followers would not help: its own check of the majority would
- * still end its leadership.
+ * <p>It would not be enough if followers replayed the last heartbeat of a silent leader to reset their election timers:
+ * the leader's own check for a majority would still end its leadership.
  */
 public final class LiveTimeouts implements DivisionProperties {
     private static final Logger LOG = LoggerFactory.getLogger(LiveTimeouts.class);

@@ -12,19 +12,20 @@
  *   <li>Two heartbeats in a row need 300 ms each, and no majority answers faster.
  * </ul>
  *
- * <p>The node tells all members. Until 10 s after the last evidence, or up to 40 s across an election, their election
- * timeouts are four times as long, also those of Ratis, and failed handshakes do not count as a lost host.
- * {@code ReplicaWatchdog} counts the silence of a majority from the arrival of its last replies. Reads and renewals
- * still need replies to new requests.
+ * <p>The node that observes this tells all members. Until 10 s after the last evidence, or up to 40 s across an
+ * election, their election timeouts are four times as long, also those of Ratis, and failed handshakes do not count as
+ * a lost host. {@code ReplicaWatchdog} measures how long no majority has answered from the arrival of the last replies,
+ * not from the sending of their requests. Reads and renewals still need replies to new requests.
  *
- * <p>Meanwhile each follower sends 10 KB to the other followers every 4 s ({@code FollowerLinkSurvey}). If a majority without
- * the leader exchanges that within 150 ms, the follower tells the leader, and gives it up after the configured timeout
- * again, because the news of a step-down may be lost in the queue. When the newest request that a majority has answered
- * is older than 1 s, the leader suspends expiries, because renewals wait in the same queues. With such an offer it also
- * steps down. Congestion may follow the clients to each leader. So a leader that was elected during congestion first
- * waits until its confirmations have been late for a minute, unless it has seen no congestion for 10 minutes. A queue
- * that fills at once, without a long request in it, looks like a lost host and can cost one change of the leader.
- * Entries of the old leader may still arrive then. So a follower takes none for 0.5 s after its log was compared, and a
+ * <p>Meanwhile each follower sends 10 KB to the other followers every 4 s ({@code FollowerLinkSurvey}). If a majority
+ * without the leader exchanges that within 150 ms, the follower offers to replace the leader. It then considers a
+ * silent leader lost after the configured timeout again, because the news of a step-down may be lost in the queue. When
+ * the newest request that a majority has answered is older than 1 s, the leader suspends expiries, because renewals
+ * wait in the same queues. If a follower has offered to replace it, the leader also steps down. Congestion may follow
+ * the clients to each leader. So a leader that was elected during congestion first waits until its confirmations have
+ * been late for a minute, unless it has seen no congestion for 10 minutes. A queue that fills at once, without a long
+ * request in it, looks like a lost host and can cost one change of the leader. Entries of the old leader may still
+ * arrive then. So a follower accepts no entries for 0.5 s after another follower has asked for its last entry, and a
  * follower whose log is too short for a majority does not stand: a lost election would cost further terms.
  *
  * <p>Rejected: never stepping down (in the network test {@code thin-leader}, writes waited for all 15 s of the fault

@@ -50,7 +50,10 @@ final class AcceptedSocket extends Socket {
         unanswered.decrementAndGet();
     }
 
-    /** Whether the sender waits for this node, and not for the network. */
+    /**
+     * Whether this node has work on the socket: received bytes that it has not read yet, or a request that it has not
+     * answered yet. The sender then waits for this node, and not for the network.
+     */
     boolean isBusy() {
         try {
             return takesRequest && (super.getInputStream().available() > 0 || !isReading || unanswered.get() > 0);

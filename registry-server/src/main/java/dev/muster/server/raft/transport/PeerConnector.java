@@ -16,9 +16,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all {@link PeerLink}s of a node share: the protection of their connections, and idle connections to each other
- * node, which the next links use. A TLS handshake takes longer than a vote, and during a failover it competes with those of
- * clients. Thread-safe.
+ * A pool of idle connections to each other node, and the {@link PeerSecurity} that protects new connections. All
+ * {@link PeerLink}s of a node share it. Connections are opened in advance because a TLS handshake takes longer than a
+ * vote, and competes with the handshakes of clients during a failover. Thread-safe.
  */
 public final class PeerConnector implements Closeable {
     /**
@@ -49,7 +49,10 @@ public final class PeerConnector implements Closeable {
         return security;
     }
 
-    /** Opens one further idle connection if there are too few, or if a renewal is due. Blocks meanwhile. */
+    /**
+     * Opens one further idle connection if there are too few, or if one is due to be replaced because of its age.
+     * Blocks until the peer has answered on the new connection.
+     */
     public void replenish(InetSocketAddress address, int timeoutMillis) throws IOException {
         if (needsConnection(address)) {
             try (PeerLink link = new PeerLink(address, this, timeoutMillis, timeoutMillis)) {

@@ -107,7 +107,10 @@ public final class PeerLink implements Closeable {
         }
     }
 
-    /** Identifies this node on a socket that it uses only to detect the end of the connection. */
+    /**
+     * Opens the peer protocol on a connected socket, including TLS if it is configured, so that the other node accepts
+     * the connection. For a socket that carries no requests, and only detects the end of the connection.
+     */
     public static void greet(Socket socket, PeerSecurity security) throws IOException {
         Connection.connect(socket, security);
     }

@@ -89,7 +89,10 @@ public final class PeerServer implements Closeable {
         pings.put(topic, answers);
     }
 
-    /** Whether a request of another node waits for this node, and not for the network. */
+    /**
+     * Whether this node is still reading or processing a request of another node. The sender then waits for this node,
+     * and not for the network.
+     */
     public boolean isBusy() {
         return connections.stream().anyMatch(AcceptedSocket::isBusy);
     }
@@ -112,7 +115,8 @@ public final class PeerServer implements Closeable {
             } catch (IOException | RuntimeException | Error e) {
                 if (!closed) {
                     LOG.warn("a connection of another node could not be accepted: {}", e.toString());
-                    // Without file descriptors or threads, accepting fails repeatedly and at once.
+                    // Pauses to avoid a busy loop: without file descriptors or threads, each attempt to accept fails at
+                    // once.
                     LockSupport.parkNanos(ACCEPT_PAUSE_NANOS);
                 }
             }

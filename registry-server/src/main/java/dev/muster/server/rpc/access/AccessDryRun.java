@@ -12,10 +12,11 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * Records which requests an open cluster would deny if access were restricted, so that an operator can create the missing
- * roles first. Records nothing while there are neither roles nor principals. Thread-safe.
+ * Records which requests a cluster with open access would deny if access were restricted, so that an operator can
+ * create the missing roles first. Records nothing while there are neither roles nor principals. Thread-safe.
  *
- * <p>Reports after the restriction would be too late: the first denial is an outage already.
+ * <p>Reporting denials only after access is restricted would be too late, because the first real denial is already an
+ * outage.
  */
 public final class AccessDryRun {
     private static final int MAX_DENIALS = 1_000;

@@ -27,10 +27,11 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The origin of a call. A node that forwards a call adds the address of the client and its own name, and passes the
- * credentials on, so that the leader authenticates the caller itself. Thread-safe.
+ * The client that has made a call: its address and its credentials. A node that forwards a call adds the address of the
+ * client and its own name, and passes the credentials on, so that the leader authenticates the caller itself.
+ * Thread-safe.
  *
- * <p>No header names the principal, because any client could send it.
+ * <p>The authenticated principal is not forwarded in a header, because any client could forge such a header.
  */
 public final class Caller {
     public static final Metadata.Key<String> FORWARDED =
@@ -89,7 +90,7 @@ public final class Caller {
         return address;
     }
 
-    /** The key with which the caller may repeat the request; empty without one. */
+    /** The idempotency key, with which the caller may safely repeat the request; empty without one. */
     public String requestKey() {
         return requestKey == null ? "" : requestKey;
     }
@@ -113,8 +114,9 @@ public final class Caller {
     }
 
     /**
-     * Fails unless the caller has the permission for the request. The certificate of a node, with which {@code muster doctor}
-     * runs on its host, may also see the state of the backups and the open problems.
+     * Fails unless the caller has the permission for the request. A caller with the certificate of a node may also read
+     * the state of the backups and the open problems, because {@code muster doctor} uses that certificate on the host
+     * of the node.
      */
     public void checkPermission(AccessControl access, Message request) {
         String identity = identity();
@@ -127,7 +129,10 @@ public final class Caller {
         }
     }
 
-    /** Records the refusal, and replaces the advice of the core, which does not know that the caller has a certificate. */
+    /**
+     * Records that a caller was denied whose certificate identifies no principal. Returns the rejection with other
+     * advice than that of the core, which does not know that the caller has a certificate.
+     */
     private Rejection withUnknownCertificate(Rejection denied) {
         authenticator.onUnknownCertificate(certificate, address);
         return Rejection.missingPermission(denied.error().getMessage().split(";", 2)[0]
@@ -161,7 +166,10 @@ public final class Caller {
         return identity.isEmpty() ? address : identity + "@" + address;
     }
 
-    /** Returns the stamp for commands of this caller. */
+    /**
+     * Returns the stamp that attributes a command to this caller: its address, its principal and the node that received
+     * the call.
+     */
     public Stamp stamp() {
         String identity = identity();
         return Stamp.newBuilder()
@@ -171,7 +179,10 @@ public final class Caller {
                 .build();
     }
 
-    /** Returns the caller as a client that this node answers without a further call. */
+    /**
+     * Returns the address, the credentials and the idempotency key of this caller as a {@link LocalCaller}, for
+     * requests that this node answers itself.
+     */
     public LocalCaller toLocal() {
         return new LocalCaller(address, certificate, authorization, requestKey);
     }

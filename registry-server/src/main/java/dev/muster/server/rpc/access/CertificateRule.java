@@ -12,9 +12,10 @@ import io.grpc.ServerInterceptor;
 import io.grpc.StatusRuntimeException;
 
 /**
- * Protects a cluster that requires certificates but has no access rules yet. The HTTP port accepts connections without a
- * certificate, because browsers have none, and the client port can do so for xDS. This class rejects their calls. With access rules it
- * accepts all calls: the rules decide what a caller without credentials may do. Thread-safe.
+ * Rejects calls without a client certificate in a cluster that requires certificates, as long as its access is open.
+ * The TLS handshake does not reject all such clients: the HTTP port accepts connections without a certificate, because
+ * browsers have none, and the client port can do so for xDS. Once access is restricted, this class passes all calls,
+ * and the access rules decide what a caller without credentials may do. Thread-safe.
  */
 public final class CertificateRule implements ServerInterceptor {
     private final NodeTls tls;

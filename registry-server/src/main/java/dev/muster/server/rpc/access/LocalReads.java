@@ -9,8 +9,8 @@ import dev.muster.v1.ListServicesRequest;
 import java.time.Duration;
 
 /**
- * Admits clients that are answered from the state of this node without a call. The same rules apply to them as to a caller that
- * lists services. Thread-safe.
+ * Checks the credentials, the request rate and the permissions of clients that are answered directly from the state of
+ * this node, without a gRPC call. The same rules apply to them as to a caller that lists services. Thread-safe.
  */
 public final class LocalReads {
     private static final Message REQUEST = ListServicesRequest.getDefaultInstance();
@@ -35,7 +35,8 @@ public final class LocalReads {
     }
 
     /**
-     * Counts one request and returns the principal of the client; empty if it has no credentials. It may read at least one service.
+     * Counts one request against the rate limit, and checks that the client may read at least one service. Returns the
+     * principal of the client; empty if it has no credentials.
      *
      * @throws RuntimeException with an error of the registry if a call of this client would be rejected
      */

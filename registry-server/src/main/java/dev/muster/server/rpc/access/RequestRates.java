@@ -19,8 +19,8 @@ public final class RequestRates {
     private static final int SLOTS = 1 << 14;
     private static final long BURST_NANOS = TimeUnit.SECONDS.toNanos(1);
     /**
-     * The cap on a caller's debt beyond the burst. It is also the longest wait before a caller that has stopped may
-     * send again.
+     * How far a caller can get ahead of its rate beyond the permitted burst, as the time that the excess requests would
+     * take at that rate. It is also the longest wait before a caller that has stopped may send again.
      */
     private static final long MAX_EXCESS_NANOS = TimeUnit.SECONDS.toNanos(1);
 

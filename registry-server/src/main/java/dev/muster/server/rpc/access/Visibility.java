@@ -25,10 +25,10 @@ public record Visibility(AccessControl access, String identity) {
     }
 
     /**
-     * Whether the caller may see the event. An event about an instance or a keyspace requires access to that, because
-     * it contains its data. Maintenance events are visible like the entries of the maintenance list. Every client needs
-     * the event of a restore, to recognise the successor of its cluster. All other events need the permission for
-     * events.
+     * Whether the caller may see the event. An event about an instance or a keyspace contains its data, and therefore
+     * requires access to the instance's service or to the keyspace. Maintenance events are visible like the entries of
+     * the maintenance list. Every client needs the event of a restore, to recognise the successor of its cluster. All
+     * other events need the permission for events.
      */
     public boolean includes(Event event) {
         if (event.getType() == EventType.EVENT_TYPE_RESTORED) {

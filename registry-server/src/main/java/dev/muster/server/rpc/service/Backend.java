@@ -27,8 +27,8 @@ import java.util.function.Consumer;
  * @param disconnects reports closed connections of sessions to the leader
  * @param locks the service for locks
  * @param fleet the service for the overview of services, hosts and losses
- * @param overview computes the answers of that service
- * @param watchedLocks takes the reports of other nodes
+ * @param overview computes the answers of the {@code fleet} service
+ * @param watchedLocks receives the reports in which other nodes tell the leader which locks their clients watch
  * @param expiringAt asks the node at an address for the expiring credentials of its clients, with these headers
  * @param problemsAt asks the node at an address for its own problems, with these headers
  * @param reports appends a text to the log of the node and to the event log

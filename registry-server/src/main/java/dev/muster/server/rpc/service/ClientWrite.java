@@ -108,8 +108,9 @@ public record ClientWrite(Consumer<Validation> rule, Command.Builder command, Me
     private static void acceptAll(Validation rules, Message request) {}
 
     /**
-     * Distinguishes a repeated write from another one with the same sequence. The state contains this value, and nodes and
-     * releases compare it, so its definition must never change.
+     * Returns a hash of the operation, which distinguishes a retried write from a different write with the same
+     * sequence number. The state contains this value, and nodes of different releases compare it, so its definition
+     * must never change.
      */
     public long digest() {
         return Fingerprint.mix(command.getOpCase().getNumber(), Fingerprint.of(operation));

@@ -19,15 +19,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
 /**
- * Answers which credentials of the clients of all nodes expire soon. Each node decides by itself whether the caller may see
- * the names. The service for peers cannot carry them, because anybody may call it unless TLS is required. Thread-safe.
+ * Lists the client credentials that expire soon, collected from all nodes. Each node decides by itself whether the
+ * caller may see the names in the list. The nodes do not exchange the names through the internal gRPC service for
+ * peers, because anybody may call that service unless TLS is required. Thread-safe.
  */
 public final class ExpiryCalls {
     private final Replica replica;
     private final ExpiryWatch watch;
     private final BiFunction<String, Metadata, CompletableFuture<ListExpiringResponse>> peers;
 
-    /** {@code peers} asks the node at an address for its own clients, with these headers. */
+    /**
+     * {@code peers} asks the node at an address for the expiring credentials of that node's clients, and sends the
+     * given headers with the request.
+     */
     public ExpiryCalls(
             Replica replica,
             ExpiryWatch watch,

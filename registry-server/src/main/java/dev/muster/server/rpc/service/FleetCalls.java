@@ -102,8 +102,9 @@ public final class FleetCalls extends FleetGrpc.FleetImplBase {
     }
 
     /**
-     * Submits the acknowledgement only for the named instances that may be losses, and counts the others as skipped.
-     * The core cannot tell a loss from a name that was never registered.
+     * Submits the acknowledgement only for those named instances that may be losses (expired or crashed, and not
+     * returned), and counts the others as skipped. They are filtered here because the core cannot tell a lost instance
+     * from a name that was never registered.
      */
     private CompletableFuture<Result> submitPossibleLosses(Command command) {
         List<InstanceKey> named = command.getAcknowledgeLosses().getLossesList();

@@ -80,7 +80,10 @@ final class InstancePages {
                 : page.build();
     }
 
-    /** Adds the instances of a service whose id is higher. Returns whether the page has room for all. */
+    /**
+     * Adds the matching instances of the service whose ids sort after {@code afterId}. Returns false if the page ends
+     * before the last instance of the service.
+     */
     private boolean add(ServiceEntry service, String afterId) {
         List<InstanceRecord> all = service.instances();
         int place = Collections.binarySearch(Lists.transform(all, InstanceRecord::id), afterId);

@@ -35,8 +35,8 @@ public final class KeyspaceService extends KeyspacesGrpc.KeyspacesImplBase {
     private final LongSupplier clock;
 
     /**
-     * Creates the service. Ceilings are computed for the wall clock {@code clock}, because the clock of an idle
-     * registry stands still.
+     * Creates the service. The ceiling of a keyspace with a rate, the limit for its numbers that rises with time, is
+     * computed for the wall clock {@code clock}, because the replicated clock of an idle registry does not advance.
      */
     public KeyspaceService(Reads reads, Writes writes, Unary unary, LongSupplier clock) {
         this.reads = reads;

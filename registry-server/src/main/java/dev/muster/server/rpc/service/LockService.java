@@ -74,8 +74,8 @@ public final class LockService extends LocksGrpc.LocksImplBase {
     }
 
     /**
-     * Fills in the default owner and contender. The contender is derived from the idempotency key and the fields, so
-     * that a retry is the same contender.
+     * Fills in the default owner and the default contender id. The contender id is derived from the idempotency key and
+     * the fields of the request, so that a retry counts as the same contender for the lock.
      */
     private static AcquireLockRequest withDefaults(AcquireLockRequest request) {
         Caller caller = Caller.current();

@@ -43,7 +43,7 @@ final class Lookups {
                 state.catalog().service(ServiceName.of(request.getNamespace(), request.getService())), request.getId());
     }
 
-    /** Returns the instance with this id, or all of them in order if it is empty. */
+    /** Returns the instance with this id, or all instances of the service in order if the id is empty. */
     static List<InstanceRecord> asked(@Nullable ServiceEntry service, String id) {
         if (service == null) {
             return List.of();
@@ -60,7 +60,7 @@ final class Lookups {
         return held(state, service.unordered());
     }
 
-    /** The number of these instances that are held. */
+    /** The number of these instances whose lease has expired, but which the expiry budget keeps listed. */
     static int held(RegistryState state, Iterable<InstanceRecord> instances) {
         int held = 0;
         if (state.leases().heldCount() > 0) {

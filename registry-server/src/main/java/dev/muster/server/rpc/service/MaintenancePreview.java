@@ -47,7 +47,8 @@ final class MaintenancePreview {
                         state.featureLevel() >= Maintenances.GUARDS_FEATURE_LEVEL);
         headroom = new Headroom(state.leases(), state.maintenance(), extent, Math.max(1, request.getKeep()));
         names = new EurekaHostAliases(extent.hosts());
-        // While any maintenance is running, all tombstones count: they have no host, so each one may belong to it.
+        // Tombstones after this revision count as instances that may be restarting. While any maintenance is running,
+        // all tombstones count: a tombstone names no host, so each one may belong to that maintenance.
         restartsAfter = state.maintenance().isEmpty()
                 ? revisionBefore(state.events(), state.clockMillis() - RESTART_TIME.toMillis())
                 : 0;
@@ -85,7 +86,10 @@ final class MaintenancePreview {
         }
     }
 
-    /** Whether this many removed instances may return outside of the extent. */
+    /**
+     * Whether at least {@code missing} recently removed instances of the service may register again without being
+     * covered by the previewed maintenance.
+     */
     private boolean mayReturn(ServiceEntry service, int missing) {
         return missing <= 0
                 || (!extent.isWholeService()
@@ -97,7 +101,10 @@ final class MaintenancePreview {
         return !Iterables.isEmpty(Iterables.skip(service.removedSince(restartsAfter), count - 1));
     }
 
-    /** Counts the tombstones of instances that the extent would cover, as far as the retained events tell. */
+    /**
+     * Counts, for each service, the recently removed instances that the previewed maintenance would cover. A tombstone
+     * names no host, so only removals whose events are still retained are counted.
+     */
     private Multiset<ServiceName> countRemovedHere(RegistryState state) {
         Multiset<ServiceName> counts = HashMultiset.create();
         for (EventRecord record : state.events().from(0)) {

@@ -111,7 +111,10 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                                 slow)));
     }
 
-    /** Completes when the command has reached all instances of the scope, so that no later read can miss it. */
+    /**
+     * Submits the command, and completes only when the change of maintenance has been applied to all instances of the
+     * scope, so that no later read can miss it.
+     */
     private CompletableFuture<Result> submit(Command command, Scope scope) {
         return replica.submit(command).thenCompose(result -> {
             CompletableFuture<Result> reached = new CompletableFuture<>();

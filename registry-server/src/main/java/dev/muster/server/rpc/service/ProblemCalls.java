@@ -33,7 +33,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The gRPC service for the list of open problems. Each node decides by itself what the caller may see of its clients. Thread-safe. */
+/**
+ * The gRPC service for the list of open problems. Each node decides by itself whether the caller may see the problems
+ * of that node's clients. Thread-safe.
+ */
 public final class ProblemCalls extends ProblemsGrpc.ProblemsImplBase {
     private final Replica replica;
     private final Backend backend;
@@ -73,7 +76,10 @@ public final class ProblemCalls extends ProblemsGrpc.ProblemsImplBase {
         });
     }
 
-    /** Returns the problems that this node knows without asking another one, whatever a caller may read. For the metrics. */
+    /**
+     * Returns the problems that this node knows without asking other nodes, for the metrics. They are not filtered by
+     * the permissions of a caller.
+     */
     public CompletableFuture<List<Problem>> known() {
         List<Problem> own = own(true);
         Map<String, String> hosts = nodeHosts();
@@ -141,7 +147,10 @@ public final class ProblemCalls extends ProblemsGrpc.ProblemsImplBase {
                         failure == null ? answer.getProblemsList() : List.of(unanswered(member, failure)));
     }
 
-    /** A single missing answer is a warning. The health checks report a node that stays silent, with the same id. */
+    /**
+     * Returns the problem for a member that has not answered this request. One missing answer is at most a warning. If
+     * the node stays silent, the health checks report that under the same problem id.
+     */
     private Problem unanswered(Peer member, Throwable failure) {
         String node = member.node();
         boolean isOlder = Statuses.error(failure).getReason() == Reason.REASON_UNSUPPORTED;

@@ -70,7 +70,8 @@ record QuotaCalls(Replica replica, NodeHealth health) {
         }
         Command.Builder command = Command.newBuilder().setStamp(caller.stamp()).setSetQuota(change);
         if (AutomaticKey.parse(caller.requestKey()) != null) {
-            // The digest is that of the request, because the next leader may compute another default.
+            // The digest, which identifies a retry, covers the requested bytes and not the computed quota, because the
+            // next leader may compute another default.
             command.setRequestKey(caller.requestKey())
                     .setDigest(Fingerprint.mix(Command.SET_QUOTA_FIELD_NUMBER, bytes));
         }

@@ -228,7 +228,7 @@ public final class Reads {
         return new Visibility(replica.state().access(), caller.identity());
     }
 
-    /** Returns the header for an answer that is created after the wait. */
+    /** Returns the response header for the current state. Call it after {@link #admit} has completed. */
     Header header(ReadOptions read) {
         long age = age(read);
         return replica.state().header(age);

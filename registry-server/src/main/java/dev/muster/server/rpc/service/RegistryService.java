@@ -47,7 +47,10 @@ public final class RegistryService implements RegistryGrpc.AsyncService, Bindabl
         this.unary = unary;
     }
 
-    /** Returns the service of the schema. Lookups and explanations are written from the state, without a copy in the heap. */
+    /**
+     * Returns the gRPC service as the schema defines it, except that the responses of Lookup and Explain are encoded
+     * directly from the state, without a copy in the heap.
+     */
     @Override
     public ServerServiceDefinition bindService() {
         Map<String, ServerMethodDefinition<?, ?>> methods = new LinkedHashMap<>();

@@ -8,9 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the selector of a request to instances of the catalog. Consecutive instances that share their metadata are parsed once, unless
- * the selector tests fields: their zones may differ.
- * Confined to one thread.
+ * Filters instances of the catalog by the selector of a request. If consecutive instances share their metadata, only
+ * the first is parsed and tested. That does not apply to a selector that tests fields of the instance, because fields
+ * such as the zone may differ. Confined to one thread.
  */
 final class Selection {
     private final MetadataSelector selector;

@@ -53,8 +53,8 @@ public final class Unary {
     }
 
     /**
-     * Completes a call whose work ends by itself, on the thread that completes it. If the caller cancels or its
-     * deadline passes, the work is cancelled.
+     * Completes a call whose work has a time limit of its own, so that no default deadline applies. The reply is sent
+     * on the thread that completes the work. If the caller cancels or its deadline passes, the work is cancelled.
      */
     public static <T> void untilCancelled(StreamObserver<T> observer, Supplier<CompletableFuture<T>> work) {
         CompletableFuture<T> answer = start(work);

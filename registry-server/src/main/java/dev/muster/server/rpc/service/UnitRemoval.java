@@ -23,10 +23,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Deletes the reports about the units of hosts whose loss a caller acknowledges. The state remembers no acknowledgement, so the reports
- * would otherwise make the host a problem for ever. A keeper that returns publishes them again.
+ * Deletes the unit reports of a keeper when a caller acknowledges the loss of that keeper. The state does not record
+ * the acknowledgement, so the remaining reports would otherwise make the host a problem for ever. A keeper that returns
+ * publishes its reports again.
  *
- * @param stamp that of the caller
+ * @param stamp attributes the deletions to the caller
  */
 record UnitRemoval(Replica replica, Stamp stamp) {
     private static final ServiceName KEEPERS = ServiceName.of(SystemNames.NAMESPACE, SystemNames.KEEPERS);

@@ -33,7 +33,9 @@ public final class WatchService implements BindableService {
         this.denials = denials;
     }
 
-    /** Returns the service of the schema, but with encoded responses. */
+    /**
+     * Returns the gRPC service as the schema defines it, except that its responses are passed to gRPC in encoded form.
+     */
     @Override
     public ServerServiceDefinition bindService() {
         MethodDescriptor<WatchRequest, Payload> open = WatchGrpc.getOpenMethod().toBuilder(

@@ -16,7 +16,8 @@ import java.util.function.Function;
 
 /**
  * Executes writes outside sessions. Such a write is executed at least once: the caller may repeat it after an unknown
- * outcome. With the same {@linkplain Caller#requestKey() key} it is then executed once. Thread-safe.
+ * outcome. If the caller repeats it with the same {@linkplain Caller#requestKey() idempotency key}, it is executed only
+ * once. Thread-safe.
  */
 public final class Writes {
     private final Replica replica;
@@ -42,7 +43,10 @@ public final class Writes {
         execute(observer, rule, command, replica::submit, response);
     }
 
-    /** Passes a valid command to {@code submit}, with the stamp and the key of its caller. */
+    /**
+     * Validates the command with {@code rule}, adds the stamp and the idempotency key of the caller, and passes the
+     * command to {@code submit}.
+     */
     public <T> void execute(
             StreamObserver<T> observer,
             Consumer<Validation> rule,

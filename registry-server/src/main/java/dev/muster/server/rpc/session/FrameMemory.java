@@ -13,14 +13,18 @@ import java.util.Queue;
 import java.util.function.Function;
 
 /**
- * Counts the frames of a session in the {@link MemoryBudget}, from before they are parsed until their requests are answered. Replies
- * leave nearly in the order of their requests, so only their number is compared. Thread-safe.
+ * Counts the request frames of a session in the {@link MemoryBudget}, from before they are parsed until their requests
+ * are answered. Replies are sent nearly in the order of their requests, so they are not matched to frames: a frame is
+ * released when the total number of sent replies covers it and all earlier frames. Thread-safe.
  */
 final class FrameMemory {
     /** Estimated heap bytes per request for its command or waiting read, and its reply. */
     private static final int REPLY_BYTES = 384;
 
-    /** A session with less in flight is never slowed down, so that a waiting read does not delay its renewals. */
+    /**
+     * A session whose unanswered frames take at most this many bytes is never throttled, so that a waiting read does
+     * not delay the renewals of its lease.
+     */
     private static final int UNTHROTTLED_BYTES = 256 * 1024;
 
     /** The memory of a frame. It is released when the total number of sent replies reaches {@code untilReplies}. */

@@ -58,7 +58,7 @@ public final class SessionHandler implements StreamObserver<ByteString> {
     /** The maximum number of requests without a sent reply. The last accepted frame may exceed it. Also the maximum of unsent notices. */
     public static final int MAX_IN_FLIGHT = 8_192;
 
-    /** The longest pause between two frames is the lease of the session divided by this number. */
+    /** The rate limit pauses between two frames for at most the session's time to live divided by this number. */
     private static final int LEASE_SHARE = 10;
 
     private static final Error UNREAD_NOTICES = Error.newBuilder()
@@ -126,7 +126,10 @@ public final class SessionHandler implements StreamObserver<ByteString> {
                 error -> dependencies.denials().add(source(), error));
     }
 
-    /** Describes the caller for reports. Includes the session, so that the event log tells why it ended. */
+    /**
+     * Describes the caller for the reports of denied requests. Includes the session id, so that the event log tells why
+     * that session ended.
+     */
     private String source() {
         Opened opened = session;
         return caller.address()
@@ -279,7 +282,8 @@ public final class SessionHandler implements StreamObserver<ByteString> {
             leadershipLost();
             return;
         }
-        // Before the read barrier, so that each removal is either counted in the hello or sent as a notice.
+        // Subscribes to notices before the read barrier, so that each removal of an instance is either counted in the
+        // hello or sent as a notice.
         subscribe(first.getHello().getSession());
         var unused = dependencies
                 .platform()

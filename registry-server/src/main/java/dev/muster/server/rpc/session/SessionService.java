@@ -90,7 +90,7 @@ public final class SessionService implements BindableService, ReplicaListener, A
         this.dependencies = dependencies;
     }
 
-    /** Returns the service of the schema, but with encoded requests and results. */
+    /** Returns the gRPC service as the schema defines it, except that requests and results stay in encoded form. */
     @Override
     public ServerServiceDefinition bindService() {
         MethodDescriptor<ByteString, EncodedServerFrame> open = SessionsGrpc.getOpenMethod().toBuilder(
