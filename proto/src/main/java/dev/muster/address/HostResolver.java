@@ -33,10 +33,9 @@ import org.jspecify.annotations.Nullable;
  * <p>gRPC's own DNS resolver rejects names with an underscore and logs a stack trace for each unknown name. This
  * resolver returns an unresolved address for an unknown name, and connecting to that fails immediately.
  *
- * <p>A name may have the addresses of several nodes. Each connection starts with a different address, so that the next
- * connection can reach another node if the first one accepts connections but does not help. IPv4 and IPv6 addresses
- * remain in separate groups, in the order of the operating system, because one of the two protocols may not work at
- * all.
+ * <p>A name may have the addresses of several nodes. Each connection starts with a different address, so that the next connection can
+ * reach another node if the first one accepts connections but does not serve requests. IPv4 and IPv6 addresses remain in separate groups,
+ * in the order of the operating system, because one of the two protocols may not work at all.
  */
 public final class HostResolver extends NameResolver {
     private static final String SCHEME = "muster-node";
@@ -73,8 +72,8 @@ public final class HostResolver extends NameResolver {
     }
 
     /**
-     * Returns the gRPC target for {@code host:port}, with an IPv6 address in brackets. Successive offsets start with
-     * different addresses of the host.
+     * Returns the gRPC target for {@code host:port}, with an IPv6 address in brackets. If the host has several IP addresses,
+     * {@code addressOffset} selects the one that is tried first.
      *
      * @throws IllegalArgumentException if the address has another form
      */
@@ -142,7 +141,8 @@ public final class HostResolver extends NameResolver {
     private List<SocketAddress> resolve() {
         InetSocketAddress unresolved = InetSocketAddress.createUnresolved(host, port);
         try {
-            // The detector of gRPC finds no proxy for a name that is invalid in a URI, but logs a stack trace.
+            // Skip gRPC's proxy detector for a name with an underscore. Such a name is invalid in a URI, so the
+            // detector would find no proxy and log a stack trace.
             ProxiedSocketAddress proxied =
                     host.indexOf('_') < 0 ? args.getProxyDetector().proxyFor(unresolved) : null;
             return proxied == null

@@ -7,27 +7,30 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An idempotency key that a client library chooses for one write. The key names a position that the registry had
- * reached before the first attempt. So the registry can tell a new key from a key whose result it may have forgotten.
- * The text form decides results of the core, and never changes. Immutable.
+ * An idempotency key that a client library chooses for one write. The key names a position that the registry had reached before the first
+ * attempt. So the registry can tell a new key from a key whose result it may have forgotten. The results of the replicated state machine
+ * depend on the key's text format, so that format must never change. Immutable.
  *
- * <p>A key of the form {@code muster-auto:EPOCH_ID:REVISION:UUID} is an automatic key. Take {@code epochId} and
- * {@code revision} from a recent response, and write a random UUID in lower case. The registry stores these keys apart
- * from the others, also with rejections. If it may have forgotten the key, it refuses the request, by HTTP with 410,
- * and does not execute that attempt. Use a new key then, unless an earlier attempt has an unknown outcome.
+ * <p>A key of the form {@code muster-auto:EPOCH_ID:REVISION:UUID} is an automatic key. Take {@code epochId} and {@code revision} from a
+ * recent response, and write a random UUID in lower case. The registry stores these keys apart from other idempotency keys, and also
+ * stores the result if it rejects the write. If it may have forgotten the key, it refuses the request (over HTTP with status 410), and
+ * does not execute that attempt. Use a new key then, unless an earlier attempt has an unknown outcome.
  *
  * @param epochId the epoch of a recent response
  * @param revision the revision of that response
  * @param nonce a random text that distinguishes the writes with this position
  */
 public record AutomaticKey(long epochId, long revision, String nonce) {
-    /** Below this level, the registry takes such a key for one that an application has chosen. */
+    /**
+     * The feature level that introduces automatic keys. Below it, the registry treats one like any idempotency key that an application
+     * has chosen.
+     */
     public static final int FEATURE_LEVEL = FeatureLevels.AUTOMATIC_IDEMPOTENCY_KEYS;
 
     private static final String PREFIX = "muster-auto:";
     private static final Pattern FORM = Pattern.compile(PREFIX + "([0-9a-f]{16}):([0-9]{1,18}):([0-9a-f-]+)");
 
-    /** Returns null for any other idempotency key. */
+    /** Parses an idempotency key. Returns null if it does not have the form of an automatic key. */
     public static @Nullable AutomaticKey parse(String text) {
         if (!text.startsWith(PREFIX)) {
             return null;

@@ -2,10 +2,10 @@
 package dev.muster.reserved;
 
 /**
- * The feature level from which each feature is active. Level N was introduced by release 0.N.0. What a released level decides never
- * changes, because nodes compare hashes of their states; new behaviour of the core needs a new level.
+ * The feature level from which each feature is active. Level N was introduced by release 0.N.0. The behaviour of the replicated state
+ * machine at a released level must never change, because nodes compare hashes of their states. New behaviour therefore needs a new level.
  *
- * <p>This class has only constants, which the compiler copies into their users.
+ * <p>This class has only constants, which the compiler inlines into the classes that use them.
  */
 public final class FeatureLevels {
     /** The highest level that this release supports. */
@@ -18,7 +18,10 @@ public final class FeatureLevels {
 
     public static final int REGISTER_IF_ABSENT = 3;
 
-    /** The registry knows which instances are locks, grants them in order, and pauses them after a restore. */
+    /**
+     * The registry knows which instances represent locks, grants locks in the order of the requests, and grants none for a while after a
+     * restore.
+     */
     public static final int FAIR_LOCKS = 4;
 
     /** Each leader marks the instances of Consul clients as down when they miss a check. */
@@ -40,13 +43,19 @@ public final class FeatureLevels {
     public static final int NAMESPACE_SHARES = 6;
     public static final int CRASH_DETECTION = 6;
 
-    /** Preconditions of maintenance, aliases of hosts, and the coverage of workers. */
+    /**
+     * Preconditions for starting maintenance, further names (aliases) of a host in maintenance, and maintenance of a server that also
+     * covers its worker processes.
+     */
     public static final int MAINTENANCE_GUARDS = 6;
 
-    /** The state keeps the last loss of each service without instances. */
+    /**
+     * For each service that has lost all its instances, the replicated state keeps the last loss, so that it stays known after its events
+     * are gone.
+     */
     public static final int LASTING_LOSSES = 6;
 
-    /** Followers expect frequent heartbeats after each entry. */
+    /** Followers expect more frequent heartbeats for a while after each log entry, so that they detect a lost leader sooner. */
     public static final int HEARTBEAT_TIMES = 6;
 
     private FeatureLevels() {}

@@ -12,11 +12,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The facts of an incident for programs. An event has only a text, so they follow the part for people, in braces and in the form of a
- * URL query: <code>{kind=HEAP&amp;size=67108864}</code>. Stateless.
+ * Formats and parses the machine-readable fields of an incident. An event has only one text, so the fields follow its human-readable
+ * part, in braces and in the form of a URL query: <code>{kind=HEAP&amp;size=67108864}</code>. Stateless.
  */
 public final class IncidentFields {
-    /** The rest of an event remains for the text and the keeper's mark. */
+    /**
+     * The maximum length of the formatted fields. It leaves room in an event's text for the human-readable part and for the suffix that
+     * identifies the incident.
+     */
     public static final int MAX_CHARS = 640;
 
     private static final String VALUE = "(?:[\\w.*+$,:;-]|%[0-9A-F]{2})*+";
@@ -25,7 +28,10 @@ public final class IncidentFields {
 
     private IncidentFields() {}
 
-    /** Returns what follows the text; nothing without fields. Leaves out the longest fields if they do not all fit. */
+    /**
+     * Formats the fields as a suffix for the human-readable text; empty if there are none. Leaves out the longest fields if they do not
+     * all fit.
+     */
     public static String format(Map<String, String> fields) {
         StringJoiner text = new StringJoiner("&", " {", "}").setEmptyValue("");
         fields.entrySet().stream()
@@ -58,7 +64,7 @@ public final class IncidentFields {
         return FIELDS.matcher(cause).replaceFirst("");
     }
 
-    /** A query needs no escapes for these frequent characters. */
+    /** URL-encodes the text, but leaves {@code $ , : ;} unescaped: they are frequent, and a URL query allows them. */
     private static String encode(String text) {
         return URLEncoder.encode(String.valueOf(text), StandardCharsets.UTF_8)
                 .replace("%24", "$")

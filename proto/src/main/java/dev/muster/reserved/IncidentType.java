@@ -31,9 +31,12 @@ public enum IncidentType {
     MEMORY_ERROR_WITH_RESTART_AFTER,
     /** A process has run out of memory or is about to, and is not replaced. The text contains the reason. */
     MEMORY_ERROR_WITHOUT_RESTART,
-    /** What the bundle of a memory error shows: the largest classes, or the holder in its heap dump. */
+    /**
+     * The result of analysing a memory error: the classes that take the most memory, or the field that most likely leaks according to the
+     * heap dump.
+     */
     MEMORY_DIAGNOSED,
-    /** A proxy's check rejected new routes. The previous routes stay in effect. */
+    /** The configuration check of a proxy rejected new routes. The previous routes stay in effect. */
     ROUTES_KEPT_BACK,
     /** A unit is not registered, because another host has registered its id or the registry rejected it. */
     NOT_LISTED,
@@ -47,9 +50,9 @@ public enum IncidentType {
     DEPLOYMENT_SUCCEEDED,
     /** The unit keeps its former manifest. */
     DEPLOYMENT_FAILED,
-    /** The keeper has found the file of a known unit invalid at its start. The unit keeps its last good manifest. */
+    /** When the keeper started, the manifest file of a known unit was invalid. The unit keeps its last good manifest. */
     MANIFEST_INVALID,
-    /** The keeper stops a process whose start the previous keeper could not store. */
+    /** The keeper stops a process that the previous keeper process started but could not record on disk. */
     UNRECORDED_PROCESS,
     /** The keeper ended between a BEFORE incident and its AFTER incident. */
     INTERRUPTED;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.reserved;
 
-/** The beginnings of those warnings in the status of a node that commands recognize. They never change. */
+/** The prefixes by which commands recognize certain warnings in the status of a node. They must never change. */
 public final class NodeWarnings {
     /** The node has a fault for which a leader steps down. */
     public static final String UNFIT = "it is not fit to lead: ";

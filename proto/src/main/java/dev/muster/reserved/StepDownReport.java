@@ -6,8 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The report of a leader that has stepped down. The event of a node report has only a text, so this form of the text is fixed. The console
- * reads it, too. Immutable.
+ * The report of a leader that has stepped down. It is stored as a node report event, which has only a text, so programs have to parse
+ * that text. The web console does so too, and the format must not change. Immutable.
  *
  * @param term the term that the node has led
  * @param reason a few fixed words, such as "low disk space"
@@ -17,7 +17,7 @@ public record StepDownReport(long term, String reason, String fault) {
     private static final Pattern TEXT =
             Pattern.compile("(?:LEADER_YIELDS: )?stepped down in term (\\d{1,18}) \\(([^)]+)\\)(?:: (.*))?");
 
-    /** Empty if the text is another report. */
+    /** Parses the text of a node report. Empty if it is not about a leader that stepped down. */
     public static Optional<StepDownReport> parse(String text) {
         Matcher parts = TEXT.matcher(text);
         return parts.matches()

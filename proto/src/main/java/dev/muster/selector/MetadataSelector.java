@@ -25,8 +25,9 @@ import java.util.Set;
  * Keys and values are compared exactly. A value may be empty. Inside them, a backslash precedes each comma, equals sign, exclamation
  * mark, space and backslash, and no other character. So {@code a==b} and {@code a=b, c=d} are errors, and do not silently select nothing.
  *
- * <p>Fields have their own operators because any name, also one with a prefix, can be a key of the metadata. A node of release 0.5.0
- * would look for that key and confirm the selector, but it refuses these operators.
+ * <p>Fields have their own operators, and not reserved key names, because any name, even one with a prefix, can be a metadata key. A node
+ * of release 0.5.0 would treat a reserved name as a metadata key, and wrongly confirm that it has applied the selector. With these
+ * operators, it refuses the selector instead.
  */
 public final class MetadataSelector {
     public static final int MAX_CHARS = 1024;
@@ -56,7 +57,7 @@ public final class MetadataSelector {
         }
     }
 
-    /** A text is no selector. */
+    /** Thrown if a text is not a valid selector. */
     public static final class InvalidException extends IllegalArgumentException {
         private static final long serialVersionUID = 1L;
         private static final int MAX_SHOWN_CHARS = 80;
@@ -73,7 +74,7 @@ public final class MetadataSelector {
             return start.replaceAll("\\p{C}", "?");
         }
 
-        /** Says what a valid text has instead. */
+        /** Describes what was expected in place of the invalid text. */
         public String expected() {
             return expected;
         }
@@ -105,7 +106,10 @@ public final class MetadataSelector {
         return conditions.stream().anyMatch(Condition::isField);
     }
 
-    /** Returns a warning if a condition names a metadata entry where it may mean the field of that name. */
+    /**
+     * Returns a warning if a condition tests a metadata entry named {@code version} or {@code zone}, because the user may mean the
+     * instance's field of that name.
+     */
     public Optional<String> warning() {
         return conditions.stream()
                 .filter(condition -> !condition.isField() && FIELDS.contains(condition.key()))

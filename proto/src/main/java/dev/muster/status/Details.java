@@ -14,11 +14,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads the details of events and errors that programs decide by. Each has a field from feature level 5 on. Older nodes and events
- * have it only in their text, which no longer changes. No other class takes a decision from a text of a node. Stateless.
+ * Reads those details of events and errors on which the behaviour of programs depends. From feature level 5 on, each detail has a field
+ * of its own. Older nodes and older events have it only in their message text, whose wording no longer changes. No other class may base a
+ * decision on the message text of a node. Stateless.
  *
- * <p>The clients for Python and Node.js have one function for the same purpose. The cause of {@code RESTORED} keeps its
- * wording at each level, because clients up to 0.4.0 read it.
+ * <p>The clients for Python and Node.js have one function for the same purpose. The cause text of a {@code RESTORED} event keeps its
+ * wording at every feature level, because clients up to release 0.4.0 parse it.
  */
 public final class Details {
     private static final Pattern RESTORE = Pattern.compile(
@@ -84,8 +85,8 @@ public final class Details {
     }
 
     /**
-     * Returns whether a node of 0.2.0 or 0.3.0 has ended a stream of watches because it denies this service. Later nodes end only the
-     * watch.
+     * Returns whether a node of release 0.2.0 or 0.3.0 has ended the whole watch stream because the caller may not read this service.
+     * Later releases end only the watch of that service.
      */
     public static boolean endsStreamFor(Error end, String namespace, String service) {
         return end.getReason() == Reason.REASON_PERMISSION_DENIED

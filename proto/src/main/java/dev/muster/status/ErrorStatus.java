@@ -29,7 +29,10 @@ public final class ErrorStatus {
     private static final String KIND = "kind";
     private static final String TRY_ANOTHER_NODE = "try_another_node";
 
-    /** An election takes longer than a request, so an earlier retry is useless. */
+    /**
+     * The retry delay that is suggested with the status UNAVAILABLE. A leader election takes longer than a request, so an immediate retry
+     * would be useless.
+     */
     private static final int UNAVAILABLE_MILLIS = 100;
 
     private ErrorStatus() {}
@@ -115,7 +118,10 @@ public final class ErrorStatus {
         }
     }
 
-    /** The error is valid without its kind, which may be one of a newer release. */
+    /**
+     * Returns the error kind with this name, or UNSPECIFIED if it is unknown. A newer release may send new kinds, and the rest of the
+     * error is still valid.
+     */
     private static ErrorKind kind(String name) {
         EnumValueDescriptor known = ErrorKind.getDescriptor().findValueByName(name);
         return known == null ? ErrorKind.ERROR_KIND_UNSPECIFIED : ErrorKind.valueOf(known);

@@ -9,7 +9,7 @@ public record HealthRank(Condition condition, InstanceCounts counts) {
     private static final int SHARE_BITS = 24;
     private static final int MINOR_DIVISOR = 10;
 
-    /** The position in {@code FLEET_ORDER_WORST}: the worst one has the lowest number. */
+    /** Returns the sort key for {@code FLEET_ORDER_WORST}: the worst service or host has the lowest number. */
     public long rank() {
         long severity = switch (condition) {
             case CONDITION_DOWN -> 3;
@@ -21,7 +21,10 @@ public record HealthRank(Condition condition, InstanceCounts counts) {
         return -((((severity << (SHARE_BITS + 1)) + share) << Integer.SIZE) + missing());
     }
 
-    /** Whether it is degraded, but at most a tenth of its instances do not serve, and at most a tenth have trouble with their check. */
+    /**
+     * Whether the service or host is only slightly degraded: at most a tenth of its instances do not serve, and at most a tenth have a
+     * health check that fails or does not run.
+     */
     public boolean isMinor() {
         long affected = Math.max(missing(), counts.getFailingChecks() + counts.getIdleChecks());
         return condition == Condition.CONDITION_DEGRADED && affected * MINOR_DIVISOR <= expected();
@@ -31,7 +34,10 @@ public record HealthRank(Condition condition, InstanceCounts counts) {
         return (long) counts.getInstances() - counts.getInMaintenance() + counts.getLost();
     }
 
-    /** A held instance is still in lookups, but has probably ended. */
+    /**
+     * Returns how many of the expected instances do not serve, or have the weight 0. Instances with a held lease count too: lookups still
+     * return them, but their lease has expired, so they have probably ended.
+     */
     private long missing() {
         return expected() - Math.max(0, counts.getServing() - counts.getZeroWeight() - counts.getHeld());
     }

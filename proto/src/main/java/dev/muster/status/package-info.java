@@ -8,7 +8,7 @@
  * <p>Events and errors have a field for each detail that a program needs, so better wording changes no behaviour.
  * {@code Details} reads the field, or the text of an older node.
  *
- * <p>Rejected: a reason for each kind of refusal (released clients treat an unknown reason as a failure that does not
- * come from a registry).
+ * <p>Rejected alternative: a new error reason for each kind of refusal. Released clients treat an unknown reason as a failure that does
+ * not come from a registry.
  */
 package dev.muster.status;

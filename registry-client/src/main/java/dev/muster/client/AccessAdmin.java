@@ -21,8 +21,8 @@ public interface AccessAdmin {
     AccessList list();
 
     /**
-     * Returns which requests of the last day would have been denied if access had been restricted. Asks all
-     * members. Nodes record this while there are roles or principals.
+     * Returns which requests of the last day would have been denied if access had been restricted. Asks all members of the cluster. Nodes
+     * record such requests only while at least one role or principal is defined.
      *
      * @throws MusterException if a node does not answer
      */

@@ -18,10 +18,10 @@ public interface Candidate {
      * <p>Also called when {@link #onElected} has thrown, and when the client is closed. The lock is then released when both methods
      * have returned, or after 15 s. Not called after {@link Election#close}.
      *
-     * <p>If the registry does not answer, this method is called after two thirds of the ttl, and the lock is free after
-     * the ttl, 15 s. If an operator revokes the lock, it is called within 2.5 s, and the lock is free when both methods
-     * have returned, or after the ttl. Closing the client waits for this method up to the request timeout; if the
-     * methods take longer, the lock is free after the ttl. {@link Election#close} frees the lock at once.
+     * <p>The lock of an election has a ttl of 15 s. If the registry does not answer, this method is called after two thirds of the ttl,
+     * and the lock is free after the ttl. If an operator revokes the lock, this method is called within 2.5 s, and the lock is free when
+     * both methods have returned, or after the ttl. Closing the client waits for this method up to the request timeout; if the methods
+     * take longer, the lock is free after the ttl. {@link Election#close} frees the lock at once.
      */
     void onLost();
 }

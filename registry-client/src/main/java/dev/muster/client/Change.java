@@ -45,7 +45,10 @@ public sealed interface Change {
      *     refuses the change with {@link MusterException.Reason#FENCED} if it knows a newer incarnation
      */
     record Register(ServiceInstance instance, long supersedes) implements Change {
-        /** The value of {@code supersedes} that requires a free key, see {@link Change#registerIfAbsent}. */
+        /**
+         * The value of {@code supersedes} which requires that no instance with the same key is registered; see
+         * {@link Change#registerIfAbsent}.
+         */
         public static final long ABSENT = Long.MIN_VALUE;
 
         /** Rejects a weight of 0, which the registry would replace by the default weight. */

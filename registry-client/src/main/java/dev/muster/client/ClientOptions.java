@@ -61,7 +61,7 @@ public record ClientOptions(
         checkBetween("requestTimeout", requestTimeout, Duration.ofMillis(10));
     }
 
-    /** Creates settings with discovery. */
+    /** Creates settings in which {@code discovery} is switched on. */
     public ClientOptions(
             List<String> endpoints,
             String clientName,

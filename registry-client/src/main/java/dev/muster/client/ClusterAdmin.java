@@ -38,8 +38,8 @@ public interface ClusterAdmin {
     NodeStatus status(String endpoint);
 
     /**
-     * Returns what a backup has to contain, as known to any one node. Needs no permission. Empty if the node does not tell, like
-     * those of release 0.6.0.
+     * Returns how recent a backup must be to contain every change of keyspaces and of the feature level, as known to any one node. Needs
+     * no permission. Empty if the node does not report this, like nodes of release 0.6.0.
      */
     default Optional<BackupNeed> backupNeed() {
         return Optional.empty();
@@ -50,7 +50,10 @@ public interface ClusterAdmin {
         return Optional.empty();
     }
 
-    /** Like {@link #backupNeed()}, but also for changes of access. */
+    /**
+     * Like {@link #backupNeed()}, but also returns how recent a backup must be to contain every change of roles, principals and
+     * credentials.
+     */
     default Optional<BackupNeeds> backupNeeds() {
         return backupNeed().map(need -> new BackupNeeds(need, Optional.empty()));
     }

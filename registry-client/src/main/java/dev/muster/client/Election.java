@@ -16,8 +16,8 @@ public interface Election extends AutoCloseable {
     boolean isLeader();
 
     /**
-     * Resigns, and takes no further part. End the work of a leader before. Waits for the registry at most for the request
-     * timeout. Calling this method again has no effect.
+     * Resigns, and takes no further part. If this process leads, end its work as the leader before you call this method. Waits for the
+     * registry at most for the request timeout. Calling this method again has no effect.
      */
     @Override
     void close();

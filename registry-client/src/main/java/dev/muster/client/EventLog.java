@@ -10,9 +10,9 @@ import java.util.stream.Stream;
  * The event log: everything that happened in the registry, in one order that is the same on all nodes. The operators of
  * the nodes configure how long events are stored. Thread-safe.
  *
- * <p>If an application begins something and does not end it within 5 minutes after its session has ended, the registry
- * appends {@code client-interrupted}. To get that event sooner, revoke the lease that the {@code lease-granted} event
- * of that time names.
+ * <p>If an application announces an action with {@link #begin}, and does not call {@link #end} within 5 minutes after its session has
+ * ended, the registry appends a {@code client-interrupted} event. A lease, granted when the session ends, measures these 5 minutes. To
+ * get the event sooner, revoke that lease; the {@code lease-granted} event of that moment names it.
  */
 public interface EventLog {
     /**

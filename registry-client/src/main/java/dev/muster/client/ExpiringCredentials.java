@@ -9,9 +9,9 @@ import java.util.Map;
  * The certificates and tokens that clients of the cluster use and that expire within 30 days. Immutable.
  *
  * @param entries the earliest expiry first; short-lived ones come last
- * @param omitted at least so many further ones exist
+ * @param omitted a lower bound for the number of expiring credentials that are not among the entries
  * @param hidden whether the caller may not see the entries, which then count as omitted
- * @param unanswered the members whose clients are missing, each with the reason
+ * @param unanswered the members of the cluster that did not answer, each with the reason; the credentials of their clients are missing
  */
 public record ExpiringCredentials(List<Entry> entries, int omitted, boolean hidden, Map<String, String> unanswered) {
     /** Copies the collections. */

@@ -11,6 +11,6 @@ import java.time.Duration;
  * @param silence the time from the last contact with the previous leader, accurate to 50 ms, until the new one led;
  *     zero if there was contact until the end, or the previous leader was this node
  * @param election the part of that time that the election took; zero if too short to measure
- * @param leases count of leases whose full time started again
+ * @param leases the number of leases that the new leader extended to their full ttl
  */
 public record Failover(String oldLeader, long oldTerm, Duration silence, Duration election, int leases) {}

@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Shows services and hosts together with their losses. A loss is an instance that ended without a request within the last day, and has
- * not returned. Results cover the services that the caller may read, without locks.
+ * Shows services and hosts together with their losses. A loss is an instance that ended within the last day without being deregistered,
+ * for example by a crash, and has not returned. Results cover the services that the caller may read, except for those that represent
+ * locks.
  *
  * <p>All methods block, and throw a {@link MusterException} if they fail. Its reason is {@code UNSUPPORTED} at a node of release 0.3.0 or
  * older. Thread-safe.
@@ -29,10 +30,11 @@ public interface FleetAdmin {
     int countLosses(String namespace, Consistency consistency);
 
     /**
-     * Marks losses as known, so that they no longer count. Needs feature level 4. It is not atomic, and safe to repeat after a failure.
+     * Acknowledges losses, so that they no longer count against the health of their service and host. Needs feature level 4. It is not
+     * atomic, and safe to repeat after a failure.
      *
      * @param seen the position of the report with these losses; instances that have returned since, or were lost again, are skipped
-     * @return the number of those that were not skipped
+     * @return the number of the given losses that were not skipped
      */
     int acknowledge(List<InstanceKey> losses, Position seen);
 
@@ -55,8 +57,8 @@ public interface FleetAdmin {
     record Gap(Instant until, String reason) {}
 
     /**
-     * The overall health of a service or a host. {@link #DOWN}, {@link #DEGRADED} and {@link #HEALTHY} judge the instances that are
-     * not in maintenance.
+     * The overall health of a service or a host. {@link #DOWN}, {@link #DEGRADED} and {@link #HEALTHY} consider only the instances that
+     * are not in maintenance.
      */
     enum Condition {
         /** No instance serves with a weight above 0. */
@@ -65,7 +67,10 @@ public interface FleetAdmin {
         DEGRADED,
         /** All instances serve. */
         HEALTHY,
-        /** The service or the host is in maintenance, or all its instances are and no loss counts. Listed before the healthy ones. */
+        /**
+         * The service or the host is in maintenance; or all its instances are, and it has no loss that counts against its health. Reports
+         * list such entries before the healthy ones.
+         */
         MAINTENANCE;
 
         /** Returns whether something is wrong. Maintenance is planned, so it is no trouble. */
@@ -75,9 +80,9 @@ public interface FleetAdmin {
     }
 
     /**
-     * The instances of a service or a host.
+     * The health of a service or a host, and the counts of its instances.
      *
-     * @param condition what follows from the numbers
+     * @param condition the overall health, derived from the counts
      * @param instances the registered ones
      * @param serving those that serve
      * @param held those that only the expiry budget keeps registered
@@ -85,7 +90,8 @@ public interface FleetAdmin {
      * @param failingChecks the instances whose check fails
      * @param idleChecks the instances whose check does not run
      * @param zeroWeight the serving instances with the weight 0
-     * @param inMaintenance the instances in maintenance, which never count as held or for their checks
+     * @param inMaintenance the instances in maintenance; they are not included in {@code held}, {@code failingChecks} or
+     *     {@code idleChecks}
      */
     record Health(
             Condition condition,
@@ -97,7 +103,7 @@ public interface FleetAdmin {
             int idleChecks,
             int zeroWeight,
             int inMaintenance) {
-        /** Creates the numbers of instances without maintenance. */
+        /** Creates the counts for a service or a host that has no instance in maintenance. */
         public Health(
                 Condition condition,
                 int instances,
@@ -112,10 +118,10 @@ public interface FleetAdmin {
     }
 
     /**
-     * Versions or zones.
+     * A summary of the versions or the zones that occur among some instances.
      *
-     * @param mostFrequent at most five
-     * @param total the number of different ones
+     * @param mostFrequent the most frequent values, at most five
+     * @param total the number of distinct values
      */
     record Names(List<String> mostFrequent, int total) {}
 
@@ -149,9 +155,10 @@ public interface FleetAdmin {
      * @param time when it was lost
      * @param reason how it was lost
      * @param cause the same as a text for people
-     * @param acknowledgedBy empty while the loss counts
+     * @param acknowledgedBy who has acknowledged the loss; empty while the loss counts against the health of its service
      * @param mayChange whether the caller may acknowledge it
-     * @param inMaintenance whether it does not count because of maintenance; it is then acknowledged by the actor of that maintenance
+     * @param inMaintenance whether maintenance covers the instance, so that the loss does not count; {@code acknowledgedBy} is then
+     *     {@code maintenance}
      */
     record Loss(
             InstanceKey key,

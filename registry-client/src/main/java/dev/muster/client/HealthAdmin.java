@@ -24,8 +24,9 @@ public interface HealthAdmin {
     List<Unit> units(String host, String unit, Consistency consistency);
 
     /**
-     * Sends a note of a notifier to each endpoint, and returns the newest one that any of them has. Works without a majority. Needs the
-     * permission to register the service {@code muster/notifier}.
+     * Exchanges the record of sent notifications (the {@link Note}) with the other notifiers. Sends the caller's note to each endpoint,
+     * and returns the newest note that any of these nodes has. Works without a majority. Needs the permission to register the service
+     * {@code muster/notifier}.
      *
      * @param notifier the name of the caller
      * @param failing whether its last attempt to deliver a message has failed
@@ -99,9 +100,9 @@ public interface HealthAdmin {
         OK,
         /** An operator has stopped it. */
         STOPPED,
-        /** It is wanted and not ready, but within the limits of its manifest. Or it is being stopped. */
+        /** It should run and is not ready yet, but is still within the limits of its manifest; or it is being stopped. */
         CHANGING,
-        /** It is given up, in a crash loop, not ready for too long, or invalid. */
+        /** Its keeper has given up on it, or it is in a crash loop, has not been ready for too long, or is invalid. */
         FAILED,
         /** Its host has no keeper. */
         LOST,
@@ -110,7 +111,7 @@ public interface HealthAdmin {
         /** Its keeper does not publish its units. */
         UNKNOWN;
 
-        /** Returns whether the unit is known to be as wanted, or maintenance excuses it. */
+        /** Returns whether the unit is known to be in the state that the operator wants, or is covered by maintenance. */
         public boolean isAsWanted() {
             return this == OK || this == STOPPED || this == MAINTENANCE;
         }
@@ -120,12 +121,12 @@ public interface HealthAdmin {
      * A program that a keeper supervises.
      *
      * @param host the name of its keeper
-     * @param name empty if the entry stands for all units of a host, which are unknown
+     * @param name the name of the unit; empty if the units of the host are unknown, and this entry stands for all of them
      * @param manifest the name of its manifest, which its copies share
      * @param state whether it does what it should
      * @param wanted false if an operator has stopped it
      * @param phase as in {@code muster keeper ps}; for a lost host the last known one
-     * @param since when the state began, or else the phase
+     * @param since when the unit entered its {@code state}, or else its {@code phase}
      * @param release the release id, or else the version; empty if the manifest has neither
      * @param deployedBy the name that the deploying command has given; empty if unknown
      * @param instance the instance that the keeper registers for it
@@ -145,17 +146,18 @@ public interface HealthAdmin {
             String note) {}
 
     /**
-     * What the notifiers have sent. Nodes keep the newest note in memory, and do not interpret it.
+     * The record of which notifications have been sent, which the notifiers share through the nodes. Nodes keep the newest note in
+     * memory, and do not interpret it.
      *
      * @param version higher in a newer note
      * @param author the notifier that has written it
      * @param content at most 256 KiB in UTF-8
      */
     record Note(long version, String author, String content) {
-        /** The note before the first one. */
+        /** The initial value, before any notifier has written a note. */
         public static final Note NONE = new Note(0, "", "");
 
-        /** Returns whether this note replaces the other one. With the same version, the higher author wins. */
+        /** Returns whether this note replaces the other one. If the versions are equal, the note whose author name sorts last wins. */
         public boolean isNewerThan(Note other) {
             int order = Long.compareUnsigned(version, other.version);
             return order == 0 ? author.compareTo(other.author) > 0 : order > 0;

@@ -51,9 +51,12 @@ public final class InstanceUpdate {
     }
 
     /**
-     * Like {@code status(DRAINING)}, but always a drain by the caller. Needs feature level 5. Two updates differ without it: one with
-     * metadata and an {@linkplain Change.Update expected revision} is taken to write back the {@code DRAINING} that it has read, for example
-     * during {@linkplain MaintenanceAdmin maintenance}. One with an incarnation and no revision can count as that of the process.
+     * Like {@code status(DRAINING)}, but the registry always treats it as a deliberate drain by the caller. Needs feature level 5.
+     *
+     * <p>A plain {@code status(DRAINING)} is ambiguous in two cases. If the update also has metadata and an
+     * {@linkplain Change.Update expected revision}, the registry may assume that the caller only writes back the {@code DRAINING} that it
+     * has read, for example during {@linkplain MaintenanceAdmin maintenance}, and stores no drain. If the update has an incarnation but
+     * no expected revision, the registry may treat it as an update by the instance's own process.
      */
     public InstanceUpdate drain() {
         return new InstanceUpdate(InstanceStatus.DRAINING, true, weight, metadata, removed);
@@ -78,8 +81,8 @@ public final class InstanceUpdate {
 
     /**
      * Returns a copy that also removes the metadata entries with these keys, also those that begin with {@code muster.}. Keys that the
-     * instance does not have are ignored. The result of a check is removed with {@code muster.check}. The registry accepts up to 64 keys,
-     * from feature level 5 on, and none that the same update sets.
+     * instance does not have are ignored. Removing {@code muster.check} also removes the result of that check. Needs feature level 5. The
+     * registry accepts up to 64 keys, and none that the same update sets.
      */
     public InstanceUpdate removeMetadata(String... keys) {
         Set<String> all = new TreeSet<>(removed);

@@ -14,11 +14,12 @@ import java.time.Duration;
  * <p>The client prefetches ranges of numbers, called key sets. {@link #next} therefore waits for the network only at
  * the start and when the numbers are used faster than new sets arrive. The size of the sets adapts to the usage.
  *
- * <p><b>With a reserve.</b> For a keyspace with a rate, the client holds numbers for ten minutes of its measured use,
- * and beyond its first set at most ten times as many as the process has used;
- * {@link MusterClient#keyspace(String, Duration)} sets another time, for any keyspace. A reserve is at most an eighth
- * of the available numbers. It outlasts an outage and the session, and with a rate also a restore. Without a rate it
- * is dropped when the client sees a restored or another cluster. Its unused numbers are not returned.
+ * <p><b>With a reserve.</b> A reserve is a stock of numbers for outages of the registry. For a keyspace with a rate, the client holds
+ * enough numbers for ten minutes at the measured consumption. Apart from the first set, this default reserve is at most ten times as many
+ * numbers as the process has used so far. {@link MusterClient#keyspace(String, Duration)} sets another duration, for any keyspace. A
+ * reserve is at most an eighth of the available numbers. It stays valid during an outage and after the session has ended. If the keyspace
+ * has a rate, the reserve also stays valid after a restore; otherwise it is dropped when the client sees a restored or another cluster.
+ * Its unused numbers are not returned.
  *
  * <p><b>Without a reserve.</b> The session holds up to two sets. Each lasts about a second and contains at most
  * 1,048,576 numbers. The paragraphs on unused numbers and disconnected processes describe this case.
@@ -91,13 +92,12 @@ public interface Keyspace extends AutoCloseable {
      * {@link MusterException.Reason#UNAVAILABLE}, until the registry answers again. That time counts from the loss of
      * contact, which the keep-alives of the session reveal, so callers still wait through a failover.
      *
-     * <p>From now on, the client fills the reserve without waiting for a caller. A reserve of ten minutes or more holds
-     * at least about 1,000 numbers, or fewer if the keyspace has less than 100 million left. A keyspace of 96 bits or
-     * more, which cannot have a rate, gets the default reserve. The view shares the numbers and {@link #close} with
-     * this object.
+     * <p>From now on, the client fills the reserve without waiting for a caller. A reserve of ten minutes or more then holds a minimum of
+     * about 1,000 numbers; that minimum is lower if the keyspace has less than 100 million left. A keyspace of 96 bits or more, which
+     * cannot have a rate, gets the default reserve. The view shares the numbers and {@link #close} with this object.
      *
-     * <p>Filling the reserve needs a rate, or 96 bits or more. If the process has never had contact, the request
-     * timeout counts from its start.
+     * <p>The reserve is filled in this way only if the keyspace has a rate or a width of 96 bits or more, or if the application has set
+     * the duration of the reserve. If the process has never had contact with the registry, the request timeout counts from its start.
      */
     default Keyspace failFast() {
         return this;
@@ -117,8 +117,8 @@ public interface Keyspace extends AutoCloseable {
      * Returns the unused prefetched numbers to the registry. Waits at most for the request timeout. Numbers that the
      * registry has not received back count as issued when the session is closed.
      *
-     * <p>The object stays usable for its other holders, and keeps its reserve, until it was closed as often as the
-     * client has returned it. Further calls have no effect.
+     * <p>The object is reference-counted: it stays usable, and keeps its reserve, until it has been closed once for each call of
+     * {@link MusterClient#keyspace} that returned it. Further calls have no effect.
      */
     @Override
     void close();

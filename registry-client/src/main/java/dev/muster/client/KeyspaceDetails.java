@@ -5,12 +5,12 @@ import java.math.BigInteger;
 import java.util.Optional;
 
 /**
- * The state of a keyspace with its rate and its life cycle. Immutable.
+ * The state of a keyspace with its rate and whether it is retired. Immutable.
  *
- * @param info the range and the counts
+ * @param info the range of the keyspace, and how many of its numbers are held, issued, returned and lost
  * @param rate empty if the keyspace has no rate
  * @param retired whether an operator has retired the keyspace, which is then also closed
- * @param share whether the range is the share of one site
+ * @param share whether the range is one site's part of a larger range; see {@link KeyspaceSpec#share}
  */
 public record KeyspaceDetails(KeyspaceInfo info, Optional<KeyspaceRate> rate, boolean retired, boolean share) {
     private static final double NEARLY_USED_UP = 0.9;

@@ -5,7 +5,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The rate of a keyspace, and its effects at the time of the request. Immutable.
+ * The rate of a keyspace, and its effects at the time of the request. A keyspace with a rate issues only numbers below a ceiling that
+ * rises with time. Immutable.
  *
  * @param perSecond how far the ceiling rises in one second
  * @param ceiling the lowest number that cannot be issued yet; it can be above the maximum

@@ -48,8 +48,8 @@ public record KeyspaceSpec(String name, int width, Key start, Optional<Key> max)
     }
 
     /**
-     * Adds a rate of 1 to 1,000,000,000 numbers a second, with which a keyspace of fewer than 96 bits continues by
-     * itself after a restore. The keyspace issues only numbers below <i>start + burst + rate × its age</i>.
+     * Returns a definition with a rate of 1 to 1,000,000,000 numbers a second. The keyspace then issues only numbers below <i>start +
+     * burst + rate × its age</i>. This limit lets a keyspace of fewer than 96 bits continue after a restore without an operator.
      */
     public KeyspaceDefinition rate(long perSecond) {
         return KeyspaceDefinition.of(this).rate(perSecond);

@@ -7,7 +7,7 @@ import java.time.Duration;
  * A lease of any caller. Immutable.
  *
  * @param id its id, which is the revision that has granted it
- * @param ttl the time that a renewal gives
+ * @param ttl the time for which a renewal extends the lease
  * @param principal the authenticated principal that owns it; empty if anyone may use it
  * @param session the session that it belongs to; 0 for none
  * @param clientName the name of the client of that session; empty for none

@@ -13,7 +13,7 @@ public interface LockAdmin {
     Stream<LockStatus> list();
 
     /**
-     * Takes a lock away from its holder. It is granted again when the holder has closed it, or when its time is over.
+     * Takes a lock away from its holder. The lock is granted again when the holder has closed it, or when it expires.
      *
      * @param now grants the lock again at once, which is safe only if the holder has stopped
      * @return the longest time until the lock is granted again, unless the leader changes

@@ -13,10 +13,11 @@ import java.util.OptionalInt;
  * @param owner the process that has acquired it, as it describes itself
  * @param token the fencing token, see {@link MusterLock#token}
  * @param since when the process acquired the lock, according to the leader's clock
- * @param revoked whether the lock was taken away from this process, and waits for its release or for the end of its time
- * @param kept whether the lock is not renewed, see {@link MusterLock#keepFor}; false if {@code remainingTime} is empty
- * @param remainingTime when the lock expires without a renewal; empty if the holder has registered the instance of the lock itself,
- *     as all holders do below feature level 4
+ * @param revoked whether the lock was taken away from this process, and is not granted again until the process releases it or it expires
+ * @param kept whether the lock is held for a fixed time instead of being renewed, see {@link MusterLock#keepFor}; false if
+ *     {@code remainingTime} is empty
+ * @param remainingTime the time until the lock expires without a renewal; empty if the holder acquired the lock by registering the
+ *     instance that represents it, as all holders do below feature level 4
  * @param waiters the number of contenders in the queue; empty below feature level 4, which has no queue
  */
 public record LockStatus(

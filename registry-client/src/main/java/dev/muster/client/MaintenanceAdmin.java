@@ -36,12 +36,12 @@ public interface MaintenanceAdmin {
     Maintenance start(MaintenanceScope scope, String reason, Duration duration);
 
     /**
-     * Like {@link #start(MaintenanceScope, String)}, with conditions. The registry checks them in the same step, so they hold for
-     * callers that start at the same time.
+     * Like {@link #start(MaintenanceScope, String)}, with conditions. The registry checks the conditions atomically with the start, so
+     * they also hold if several callers start maintenance at the same time.
      *
-     * @throws MusterException with the reason {@code CONFLICT} if a service would keep too few instances: after the request's time to
-     *     wait, or at once if the service is {@linkplain Assessment#tooSmall too small}. Likewise if an
-     *     {@linkplain MaintenanceRequest#exclusive(boolean) exclusive} request meets other maintenance
+     * @throws MusterException with the reason {@code CONFLICT} if a service would keep too few instances: after the request's
+     *     {@code maxWait}, or at once if the service is {@linkplain Assessment#tooSmall too small}. Likewise if an
+     *     {@linkplain MaintenanceRequest#exclusive(boolean) exclusive} request would replace maintenance that has another reason
      */
     default Maintenance start(MaintenanceRequest request) {
         throw new UnsupportedOperationException("this implementation of MaintenanceAdmin has no conditions");
@@ -50,8 +50,8 @@ public interface MaintenanceAdmin {
     /**
      * Ends maintenance. Returns when each instance has its own status again, unless other maintenance covers it.
      *
-     * @throws MusterException with the reason {@code NOT_FOUND} if there is no maintenance with exactly this scope. A repeated call gets
-     *     that reason too, if the one with the fate {@code UNKNOWN} was executed
+     * @throws MusterException with the reason {@code NOT_FOUND} if there is no maintenance with exactly this scope. A retry after the
+     *     fate {@code UNKNOWN} gets that reason too, if the first call was executed
      */
     void end(MaintenanceScope scope);
 
@@ -64,8 +64,8 @@ public interface MaintenanceAdmin {
     List<Entry> list(Consistency consistency);
 
     /**
-     * Returns, for each host name with running maintenance, the other names of that maintenance, which end together with it. Read
-     * linearizably.
+     * Returns, for each host name in maintenance, the other names (aliases) of that host that the same maintenance covers. Ending the
+     * maintenance for one name ends it for all. Read linearizably.
      */
     default Map<String, List<String>> aliases() {
         throw new UnsupportedOperationException("this implementation of MaintenanceAdmin has no aliases");
@@ -74,7 +74,10 @@ public interface MaintenanceAdmin {
     /** Returns what {@link #start} would do now. Changes nothing. */
     Preview preview(MaintenanceScope scope);
 
-    /** Like {@link #preview}, with the aliases of the request and its number to keep. Nodes before release 0.6.0 ignore both. */
+    /**
+     * Like {@link #preview}, but also considers the request's host aliases and its minimum of serving instances
+     * ({@link MaintenanceRequest#keep(int)}). Nodes before release 0.6.0 ignore both.
+     */
     default Assessment assess(MaintenanceRequest request) {
         throw new UnsupportedOperationException("this implementation of MaintenanceAdmin has no conditions");
     }
@@ -83,8 +86,8 @@ public interface MaintenanceAdmin {
      * The expected result of a request.
      *
      * @param preview its effect; a service counts as emptied if it would keep fewer instances than the request demands, or none
-     * @param tooSmall the first 100 such services that would keep too few even if all their other instances served, with those that were
-     *     removed lately
+     * @param tooSmall the first 100 emptied services for which waiting is of no use: they would keep too few instances even if all their
+     *     other instances served, including those that were removed recently
      * @param otherNames up to 100 further names and addresses that clients of Eureka have sent for the host
      */
     record Assessment(Preview preview, List<String> tooSmall, List<String> otherNames) {

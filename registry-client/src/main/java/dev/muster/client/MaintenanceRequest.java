@@ -160,7 +160,10 @@ public final class MaintenanceRequest {
         return maxWait;
     }
 
-    /** Says that an operator accepts services without a serving instance, so that they raise no alert. Lifts no condition. */
+    /**
+     * Sets whether an operator accepts that the maintenance leaves services without a serving instance, so that these services raise no
+     * alert. The conditions of the request, such as {@link #keep(int)}, still apply.
+     */
     public MaintenanceRequest confirmed(boolean accepted) {
         return new MaintenanceRequest(scope, aliases, reason, duration, keep, mayEmpty, maxWait, accepted, exclusive);
     }
@@ -170,7 +173,10 @@ public final class MaintenanceRequest {
         return confirmed;
     }
 
-    /** Starts only if that replaces no maintenance with another reason. A repetition with the same reason passes. */
+    /**
+     * Sets whether the start fails if it would replace running maintenance that has another reason text. Repeating a start with the same
+     * reason text succeeds.
+     */
     public MaintenanceRequest exclusive(boolean required) {
         return new MaintenanceRequest(scope, aliases, reason, duration, keep, mayEmpty, maxWait, confirmed, required);
     }

@@ -4,10 +4,10 @@ package dev.muster.client;
 import java.util.List;
 
 /**
- * What fills the memory quota. With a leader of release 0.5.0 all lists are empty, also that of the kinds. Immutable.
+ * What fills the memory quota. If the leader runs release 0.5.0, all lists of this record are empty, even {@code kinds}. Immutable.
  *
  * @param quota the quota, its use and the largest services
- * @param kinds the parts of the use, the largest first
+ * @param kinds the memory use by kind of data, the largest first
  * @param namespaces the 100 largest namespaces, and all with a quota of their own; the largest first
  * @param principals the ten principals with the most leases, in that order
  * @param storedResultBytes what the results of writes with an idempotency key take outside of the quota
@@ -40,7 +40,8 @@ public record MemoryUse(
      * @param instances the number of its instances
      * @param bytes the memory that they take
      * @param quotaBytes its own quota; 0 for none
-     * @param grownBytes its growth since the use of the cluster passed 15/16 of the quota; 0 below that use
+     * @param grownBytes how much the namespace has grown since the cluster's memory use passed 15/16 of the cluster's quota; 0 while the
+     *     use is below that threshold
      */
     public record NamespaceUse(String namespace, int instances, long bytes, long quotaBytes, long grownBytes) {}
 

@@ -111,11 +111,11 @@ public interface MusterClient extends AutoCloseable {
     default void openSession() {}
 
     /**
-     * Returns why this client has lost the registry: no node is reachable, or the registry refuses the client because its
-     * token or certificate has expired or was revoked, or the client restarts after an {@link Error}. A missing renewal or
-     * confirmation follows from the clock, so it also appears while the client's thread is blocked. Empty while the streams
-     * for registrations and views work, and if the client has none. Meant for health checks; never blocks. {@link Registration#problem} and
-     * {@link ServiceView#problem} tell it for one registration or view.
+     * Returns why this client has lost the registry: no node is reachable, or the registry refuses the client because its token or
+     * certificate has expired or was revoked, or the client is restarting its event loop after an {@link Error}. An overdue renewal of
+     * the session or confirmation of the views is detected from the clock, so it is reported even while the client's I/O thread is
+     * blocked. Empty while the streams for registrations and views work, and if the client has no such streams. Meant for health checks;
+     * never blocks. {@link Registration#problem} and {@link ServiceView#problem} report the problem of one registration or view.
      */
     default Optional<MusterException> problem() {
         return Optional.empty();
@@ -251,18 +251,18 @@ public interface MusterClient extends AutoCloseable {
      * <p>The client retries with an idempotency key until the request timeout, so the change survives a failover and is
      * executed at most once. Below feature level 6, the client retries only an attempt that was certainly not executed.
      *
-     * <p>Like a write in the session, the write leaves a silent node after about a second, and follows a new leader at
+     * <p>Like a write in the session, the write moves from a silent node to another one after about a second, and follows a new leader at
      * once. It still ends with {@code UNKNOWN_OUTCOME} if an attempt got no response, and one of these applies:
      *
      * <ul>
      *   <li>No retry reaches a leader within the timeout, or a retry is refused for a reason that may be new, such as a
      *       revoked token.
-     *   <li>The registry may have forgotten the key. It keeps the last 10,000 automatic keys of all clients, or fewer
-     *       with a small quota.
+     *   <li>The registry may have forgotten the idempotency key. It keeps the last 10,000 keys that client libraries have generated, for
+     *       all clients together, or fewer with a small memory quota.
      *   <li>The cluster was restored from a backup between two attempts, or the retry has another principal than the
      *       executed attempt.
-     *   <li>The write has no key, because no node told its status in the first half of the timeout. The client asks for
-     *       the status before the first direct write, and after 10 s without a successful one.
+     *   <li>The write has no idempotency key, because no node answered a status request in the first half of the timeout. The client asks
+     *       for the status before the first direct write, and after 10 s without a successful one.
      * </ul>
      *
      * @throws MusterException if the registry refuses the change or does not answer; if no retry learns the outcome, the
@@ -294,8 +294,8 @@ public interface MusterClient extends AutoCloseable {
     Keyspace keyspace(String name);
 
     /**
-     * Like {@link #keyspace(String)}, with a reserve of this length, whether or not the keyspace has a rate. Calls with
-     * the same name and length share one reserve. Below feature level 6 the client logs a warning and keeps none.
+     * Like {@link #keyspace(String)}, but the client holds a reserve of numbers for this duration, whether or not the keyspace has a
+     * rate. Calls with the same name and duration share one reserve. Below feature level 6 the client logs a warning and keeps none.
      *
      * @param reserve how long the numbers in this process should last at the measured use, up to 24 hours; with zero,
      *     each number needs a request, and only failed requests leave gaps
@@ -324,9 +324,9 @@ public interface MusterClient extends AutoCloseable {
     }
 
     /**
-     * Acquires a lock, which only one process can hold at a time. Two calls in the same process compete like two processes. From
-     * feature level 4 on, waiters get it in the order of their arrival. Locks ignore the namespace of the client: the caller needs the
-     * permission REGISTER for the name in the namespace {@code locks}, and below that level also READ.
+     * Acquires a lock, which only one process can hold at a time. Two calls in the same process compete like two processes. From feature
+     * level 4 on, waiters get it in the order of their arrival. Locks ignore the namespace of the client: the caller needs the permission
+     * REGISTER for the name in the namespace {@code locks}, and below feature level 4 also READ.
      *
      * <p>Read {@link MusterLock} before you protect anything with a lock. A call that throws holds nothing. If the lock arrives
      * together with an interrupt, the call returns it, and the thread stays interrupted.
@@ -395,8 +395,8 @@ public interface MusterClient extends AutoCloseable {
     /**
      * Returns the administration of the cluster: the state of its nodes, and operator commands.
      *
-     * <p>Changes of members, {@code finishUpgrade} and a leadership transfer to a named node are idempotent, so the
-     * client retries them without a key. A snapshot and a transfer to any node are not retried.
+     * <p>Changes of members, {@code finishUpgrade} and a leadership transfer to a named node are idempotent, so the client retries them
+     * without an idempotency key. A snapshot and a transfer to any node are not retried.
      */
     ClusterAdmin cluster();
 
@@ -454,14 +454,15 @@ public interface MusterClient extends AutoCloseable {
         }
 
         /**
-         * Takes the nodes and the credentials from the environment variables, which {@code hosts.sh deploy} sets. No other method reads them.
-         * A variable that is set replaces what earlier calls have set, so these are the defaults for development. Tokens need {@link #token}.
+         * Takes the nodes and the credentials from the environment variables, which {@code hosts.sh deploy} sets. No other method reads
+         * them. A variable that is set replaces what earlier calls have set, so those calls can supply defaults for development. Tokens
+         * need {@link #token}.
          *
          * <ul>
          *   <li>{@code MUSTER_ENDPOINTS}: the {@link #endpoints}, separated by commas
          *   <li>{@code MUSTER_CACERT}, {@code MUSTER_CERT} and {@code MUSTER_KEY}: the files for {@link #tls}
          *   <li>{@code MUSTER_NAMESPACE}: the {@link #namespace}
-         *   <li>{@code MUSTER_UNIT_CACHE}, which a keeper sets: the {@link #diskCache}, unless there is one
+         *   <li>{@code MUSTER_UNIT_CACHE}, which a keeper sets: the {@link #diskCache}, unless one is already set
          * </ul>
          *
          * @throws IllegalArgumentException if a certificate lacks its key or the authorities
@@ -520,9 +521,9 @@ public interface MusterClient extends AutoCloseable {
          * Sets whether callers stop getting the instances of this client within a second after its process has crashed, instead of after the
          * ttl. On by default, unless {@link #sessionTtl} is set.
          *
-         * <p>The registry takes a closed connection for a crash if the client does not return within a short grace. The instances are then
-         * {@link InstanceStatus#DOWN} until it does. Locks and numbers are not affected. Switch it off if the instances are other processes,
-         * which outlive this one. Has no effect below feature level 6.
+         * <p>The registry treats a closed connection as a crash if the client does not reconnect within a short grace period. The
+         * instances are then {@link InstanceStatus#DOWN} until the client reconnects. Locks and numbers are not affected. Switch it off
+         * if the instances are other processes, which outlive this one. Has no effect below feature level 6.
          */
         public Builder crashDetection(boolean enabled) {
             crashDetection = Optional.of(enabled);

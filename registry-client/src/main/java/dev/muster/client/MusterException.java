@@ -9,9 +9,10 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #reason} is the kind of the failure. {@link #fate} says whether the request was executed, and therefore
  * whether it is safe to repeat.
  *
- * <p>A node that is unreachable because of the settings for TLS counts as {@link Reason#UNAVAILABLE}. The problem of a view and the
- * failure of a listing or a status then have a {@link javax.net.ssl.SSLHandshakeException} among their causes. If no node
- * has ever answered the client, lookups, listings and direct writes do not wait for their timeout then.
+ * <p>A node that is unreachable because of the settings for TLS counts as {@link Reason#UNAVAILABLE}. The exception from
+ * {@link ServiceView#problem}, and that of a failed listing or status request, then have a {@link javax.net.ssl.SSLHandshakeException}
+ * among their causes. If no node has ever answered the client, lookups, listings and direct writes then fail without waiting for their
+ * timeout.
  *
  * <p>For wrong use, methods of the client also throw {@link IllegalArgumentException}, {@link IllegalStateException}
  * and {@link NullPointerException}.
@@ -114,7 +115,7 @@ public final class MusterException extends RuntimeException {
         NOT_RETAINED,
         /** A defect of the registry. */
         INTERNAL,
-        /** The keyspace does not have enough numbers left. It never starts again. */
+        /** The keyspace does not have enough numbers left. It never wraps around to its start. */
         EXHAUSTED,
         /** The keyspace issues no numbers: it is retired, or could repeat some, for example after a restore. */
         CLOSED,

@@ -23,16 +23,16 @@ public interface MusterLock extends AutoCloseable {
     String name();
 
     /**
-     * Returns the fencing token: a positive number that is higher than the token of every earlier holder, also after the
-     * registry was restored from a backup; after several restores only from feature level 4 on.
+     * Returns the fencing token: a positive number that is higher than the token of every earlier holder, even after the registry was
+     * restored from a backup. Across several restores, this is guaranteed only from feature level 4 on.
      */
     long token();
 
     /**
-     * Returns whether this process certainly holds the lock. Becomes false, for good, before another process can acquire the
-     * lock: on {@link #close}, when the registry was not reachable for two thirds of the lock's ttl, and when the time of
-     * {@link #keepFor} is over. If an operator takes the lock away, it becomes false within 2.5 s. The next holder then waits for
-     * {@link #close} or for the end of this lock's time, unless the operator skips that or the feature level is below 4.
+     * Returns whether this process certainly holds the lock. Becomes false, for good, before another process can acquire the lock: on
+     * {@link #close}, when the registry was not reachable for two thirds of the lock's ttl, and when the time of {@link #keepFor} is
+     * over. If an operator takes the lock away, it becomes false within 2.5 s. The next holder then waits for {@link #close} or until
+     * this lock expires, unless the operator skips that wait or the feature level is below 4.
      *
      * <p>The time is that of the monotonic clock, which on Linux stands still while the machine is suspended. After the
      * machine resumes, the result can be true although another process has the lock. Only the fencing token protects a
@@ -48,8 +48,8 @@ public interface MusterLock extends AutoCloseable {
 
     /**
      * Adds a listener that runs once when the lock is lost, but not when the lock or its client is closed. If it is lost already, the
-     * listener runs at once. Each listener runs on a thread of its own. That thread can be late on a busy machine, {@link #isHeld}
-     * is not.
+     * listener runs at once. Each listener runs on a thread of its own. On an overloaded machine the listener can run late, whereas
+     * {@link #isHeld} always becomes false in time.
      *
      * @return a subscription; close it to remove the listener
      */

@@ -8,8 +8,8 @@ import dev.muster.client.internal.view.WatchStream;
 import java.util.Optional;
 
 /**
- * The state of a client that a restart of its loop replaces: connections, session and watch stream. Confined to the event loop, except
- * for {@link #problem}.
+ * The components of a client that are replaced when its event loop restarts after a failure: connections, session and watch stream.
+ * Confined to the event loop, except for {@link #problem}.
  */
 record ClientParts(Connections connections, ClientSession session, WatchStream watchStream) {
     /** Copies the state that must survive a restart from the previous parts. */

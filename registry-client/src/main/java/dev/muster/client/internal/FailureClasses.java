@@ -16,8 +16,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Initializes the classes that handle failures, before one happens. Their first use could otherwise be at a full heap, and a class
- * whose initialization fails stays unusable. Stateless.
+ * Initializes the classes that handle failures, before a failure happens. Otherwise they might first be used when the heap is full, and a
+ * class whose initialization fails stays unusable. Stateless.
  */
 final class FailureClasses {
     /** The delay before the classes are initialized. A short-lived program does not need them, and should not spend time on them. */

@@ -157,8 +157,8 @@ public final class GrpcClient implements MusterClient {
     }
 
     /**
-     * Creates a client. {@code unique} supplies the contender ids for locks: two processes that get the same value can hold the
-     * same lock.
+     * Creates a client. {@code unique} supplies the ids that identify contenders for locks. They must be globally unique, because two
+     * processes with the same id could hold the same lock at once.
      */
     private GrpcClient(
             ClientOptions options,
@@ -193,7 +193,7 @@ public final class GrpcClient implements MusterClient {
                 name -> views.open(LockInstances.NAMESPACE, name, null, loop::execute));
         backups = new GrpcBackups(loop, blocking, this::nodePool, timeout);
         parts = newParts(loop.generation());
-        // Before the constructor returns, no other thread uses the loop.
+        // Safe outside the event loop, because no other thread uses the loop before the constructor returns.
         loop.add(this::resume);
     }
 
@@ -616,7 +616,10 @@ public final class GrpcClient implements MusterClient {
         }
     }
 
-    /** Ends the session, and releases the client's keys and locks in the registry. Runs again after a restart. */
+    /**
+     * Ends the session, returns the unused numbers of keyspaces, and releases the client's locks. Runs again if the event loop restarts
+     * during closing.
+     */
     private void endSession() {
         registrations.clientClosed();
         CompletableFuture<Void> returnedKeys = openKeyspaces.closeAsync();
@@ -651,7 +654,10 @@ public final class GrpcClient implements MusterClient {
         LOG.debug("client {} is closed", options.clientName());
     }
 
-    /** Closes the loop once the channels have terminated, which they do on the loop, or when the polls are used up. */
+    /**
+     * Closes the event loop once the channels have terminated, or after {@code remainingPolls} further checks. The channels need the
+     * running loop to terminate.
+     */
     private void closeLoop(int remainingPolls) {
         if (remainingPolls == 0 || nodePool().isTerminated()) {
             loop.close();

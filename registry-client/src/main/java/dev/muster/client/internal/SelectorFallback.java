@@ -35,7 +35,10 @@ final class SelectorFallback {
         return new SelectorFallback(query.selector());
     }
 
-    /** Returns the error for a call that takes no selector. An older node would ignore the selector. */
+    /**
+     * Returns the error for a selector in a call that does not support one. The client has to refuse such a call itself, because an older
+     * node would ignore the selector.
+     */
     static MusterException refused(String expected) {
         return invalid("selector: given (expected: " + expected + ")");
     }
@@ -56,7 +59,10 @@ final class SelectorFallback {
         return selector.usesFields() && Futures.hasReason(failure, MusterException.Reason.INVALID);
     }
 
-    /** Selects from a result that has all instances of a service. A node says how many are held, but not which ones. */
+    /**
+     * Applies the selector to a result that has all instances of a service. The count of held instances in the new result is only an
+     * upper bound, because a node says how many instances are held, but not which ones.
+     */
     LookupResult select(LookupResult all, boolean withNotServing) {
         List<ServiceInstance> selected = all.instances().stream()
                 .filter(instance -> selector.matches(instance.metadata(), instance.version(), instance.zone()))

@@ -17,10 +17,12 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 
 /**
- * Reads the instances of many services, whatever their status is. The whole is not atomic. Thread-safe.
+ * Reads the instances of many services, whatever their status is. The services are read separately, so the result is not an atomic
+ * snapshot. Thread-safe.
  *
- * <p>An instance in maintenance has the status that the maintenance hides. A writer that sent {@code DRAINING} back would drain the
- * instance for good if the maintenance ended between read and write.
+ * <p>An instance in maintenance is returned with the status that it would have without the maintenance, not with {@code DRAINING}.
+ * Otherwise a caller could write {@code DRAINING} back, which would drain the instance for good if the maintenance ended between read and
+ * write.
  */
 public final class CatalogReader {
     private static final int MAX_LOOKUPS_IN_FLIGHT = 8;
@@ -72,7 +74,11 @@ public final class CatalogReader {
         return lookUp(queries).toList().equals(read);
     }
 
-    /** Whether an instance of this site takes calls under a lease that is not held. A lookup says how many are held, but not which. */
+    /**
+     * Whether the service has a local instance (not a copy from another site) that takes calls and has a live lease. A held lease is not
+     * live: it has expired, and only the expiry budget keeps it. A lookup only counts the held instances, so this method may have to look
+     * up each instance separately.
+     */
     boolean hasLiveLease(ServiceName name) {
         LookupQuery query =
                 LookupQuery.of(name.service()).namespace(name.namespace()).consistency(consistency);

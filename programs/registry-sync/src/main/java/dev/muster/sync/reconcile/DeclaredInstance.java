@@ -4,11 +4,14 @@ package dev.muster.sync.reconcile;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.ServiceInstance;
 
-/** An instance that should be listed. Its source decides which values of a listed one stay. Implementations are immutable. */
+/**
+ * An instance that should be in the registry according to some source, such as a service file. If the instance is already registered, the
+ * implementation decides which of the registered values are kept. Implementations are immutable.
+ */
 public interface DeclaredInstance {
     /**
-     * The instance to register if its key is unused, with its {@link Owner} and with the key as the registry lists it.
-     * Its weight is not 0.
+     * Returns the instance to register if the registry has none with this instance key. The result names its {@link Owner}, has the key
+     * in the form in which the registry lists it, and has a weight other than 0.
      */
     ServiceInstance fresh();
 

@@ -12,14 +12,20 @@ import dev.muster.v1.Instance;
 import dev.muster.v1.RegisterRequest;
 import java.util.Optional;
 
-/** Validates locally whether a registry of this release accepts an instance, and has room for the result of its check. Stateless. */
+/**
+ * Checks, without contacting the registry, whether a registry of this release would accept an instance. If the instance has a health
+ * check, its metadata must also have room for the check's result. Stateless.
+ */
 public final class InstanceRules {
     private static final Validation RULES = Validation.forFeatureLevel(Limits.FEATURE_LEVEL);
     private static final String LARGEST_RESULT = "x".repeat(CheckResult.MAX_BYTES - CheckResult.METADATA_KEY.length());
 
     private InstanceRules() {}
 
-    /** Returns the first problem, which begins with its field: {@code id}, {@code endpoints[0].host}, {@code metadata}. */
+    /**
+     * Returns a message for the first problem. It begins with the name of the invalid field, such as {@code id},
+     * {@code endpoints[0].host} or {@code metadata}.
+     */
     public static Optional<String> problem(ServiceInstance instance) {
         Optional<String> problem = refusal(instance);
         if (problem.isPresent() || !instance.metadata().containsKey(Check.METADATA_KEY)) {

@@ -16,18 +16,20 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Makes {@link Mode#KEEP_SERVICES} a condition of the write. For each service, a batch of removals gets an empty update of an instance
- * that stays. That changes nothing, but fails the batch if another writer has removed or drained that instance. Stateless.
+ * Enforces {@link Mode#KEEP_SERVICES} atomically with a batch of removals. For each affected service, the batch gets an empty update of
+ * an instance that stays. The update changes nothing, but it fails the whole batch if another writer has removed or drained that
+ * instance. Stateless.
  */
 final class LastInstanceGuard {
 
     private LastInstanceGuard() {}
 
     /**
-     * Reads the services of the removals, and returns one update for each.
+     * Reads the services that the removals affect, and returns for each service an empty update of an instance that stays.
      *
-     * @param mayStopServing whether any instance is enough, even if a serving one is removed
-     * @throws MusterException with the reason {@code CONFLICT} if a service has no such instance
+     * @param mayStopServing whether a remaining instance of any status is enough. If false, a service that loses an instance that is up
+     *     must keep one that is up
+     * @throws MusterException with the reason {@code CONFLICT} if a service has no suitable remaining instance
      */
     static List<Change> conditions(CatalogReader catalog, List<Step> removals, boolean mayStopServing) {
         Set<InstanceKey> removed = new HashSet<>();

@@ -8,9 +8,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Who maintains an instance. It prevents accidents between writers, and is not access control. Immutable.
+ * The service file or mirror that maintains an instance. Ownership keeps writers from changing each other's instances by accident; it is
+ * not access control. Immutable.
  *
- * @param text the entry of the metadata, such as {@code file:databases}
+ * @param text the value of the owner entry in the instance's metadata, such as {@code file:databases}
  */
 public record Owner(String text) {
     public static final String METADATA_KEY = Mirrors.OWNER_KEY;
@@ -36,8 +37,8 @@ public record Owner(String text) {
     }
 
     /**
-     * Whether a listed instance was registered by its own program: it has a lease, or comes from a Consul client. Those
-     * have no lease if checkers run their check.
+     * Whether a listed instance was registered by the program that it represents: it has a lease, or comes from a Consul client. The
+     * second test is needed because an instance of a Consul client has no lease if Muster's checkers run its health check.
      */
     public static boolean isItsProgram(ServiceInstance instance) {
         return instance.listing().lease() != 0 || instance.metadata().containsKey(ReservedNames.CONSUL);

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** An instance in a fraction of the memory of a {@link ServiceInstance}, for commands that hold all of a registry. Immutable. */
+/** A compact encoding of a {@link ServiceInstance}, for commands that keep all instances of a registry in memory. Immutable. */
 public final class PackedInstance {
     private static final List<InstanceStatus> STATUSES = List.of(InstanceStatus.values());
 

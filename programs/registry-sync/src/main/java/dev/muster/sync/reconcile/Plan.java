@@ -5,11 +5,11 @@ import dev.muster.client.InstanceKey;
 import java.util.List;
 
 /**
- * The result of a comparison. Immutable.
+ * The result of comparing the wanted instances with those in the registry. Immutable.
  *
  * @param steps the changes in the order of execution
  * @param unchanged the number of wanted instances that need no change
- * @param surplus the instances of the owners that are not wanted, but stay
+ * @param surplus the instances that belong to the reconciler's owners and are not wanted, but stay because pruning is off
  * @param obstacles the reasons why nothing may be written, one line each
  * @param warnings the changes that are allowed, but may be accidents, one line each
  */

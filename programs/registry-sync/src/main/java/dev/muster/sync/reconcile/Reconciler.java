@@ -17,8 +17,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Compares wanted instances with listed ones. It changes only those of its owners, never one that a program has
- * registered for itself, and keeps incarnations, so that nothing is fenced. Immutable.
+ * Compares the wanted instances with those in the registry, and plans the changes. It changes only instances that belong to the given
+ * owners, and never one that a program has registered for itself. A changed instance keeps its incarnation, so that no registration is
+ * fenced. Immutable.
  */
 public final class Reconciler {
     private final Set<Owner> owners;
@@ -32,9 +33,9 @@ public final class Reconciler {
     }
 
     /**
-     * Creates a comparison whose changes are written in a session.
+     * Creates a reconciler whose changes are written in a session.
      *
-     * @param lease that of the session; instances of the owners move to it from any other one. 0 for direct writes
+     * @param lease the lease of that session, or 0 for direct writes. Instances of the owners that have another lease are moved to it
      */
     public Reconciler(Set<Owner> owners, List<? extends DeclaredInstance> wanted, Set<Mode> modes, long lease) {
         this.lease = lease;
@@ -46,7 +47,7 @@ public final class Reconciler {
     }
 
     /**
-     * Returns the changes that turn the listed instances, which have different keys, into the wanted ones. Unchanged
+     * Returns the changes that turn the listed instances into the wanted ones. The listed instances must have distinct keys. Unchanged
      * instances are not kept in memory.
      */
     public Plan plan(Stream<ServiceInstance> listed) {
@@ -54,8 +55,9 @@ public final class Reconciler {
     }
 
     /**
-     * Like {@link #plan(Stream)}, and also warns of services that are left with only held leases. An instance does not
-     * show that; see {@link CatalogReader#hasLiveLease}.
+     * Like {@link #plan(Stream)}, and also warns of services whose remaining instances all have held leases (expired, but kept by the
+     * expiry budget). A listed instance does not show whether its lease is held, so {@code hasLiveLease} has to tell; see
+     * {@link CatalogReader#hasLiveLease}.
      */
     Plan plan(Stream<ServiceInstance> listed, Predicate<ServiceName> hasLiveLease) {
         Differences differences = new Differences(new RemovalGuard(modes, hasLiveLease));
@@ -63,7 +65,10 @@ public final class Reconciler {
         return differences.plan();
     }
 
-    /** Whether {@link #plan} needs the owners' instances of all services, and not only those of {@link #services}. */
+    /**
+     * Whether unwanted instances are removed. If so, {@link #plan} needs the owners' instances of all services, and not only those of
+     * {@link #services}.
+     */
     boolean prunes() {
         return modes.contains(Mode.PRUNE);
     }

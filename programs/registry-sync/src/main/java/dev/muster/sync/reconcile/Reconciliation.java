@@ -29,8 +29,9 @@ public final class Reconciliation {
     private static final int MAX_ROUNDS_WITHOUT_PROGRESS = 10;
 
     /**
-     * Maximum number of removals in a guarded batch: half of a batch, because each may need a condition. Both consist
-     * of only a key, so the batch is not too large.
+     * The maximum number of removals in a batch that the {@link LastInstanceGuard} protects. It is half of the batch limit, because the
+     * guard may add one update for each removal. Removals and these updates contain only an instance key, so the batch also stays within
+     * the size limit.
      */
     private static final int MAX_GUARDED_REMOVALS = Limits.MAX_BATCH_CHANGES / 2;
 
@@ -62,7 +63,7 @@ public final class Reconciliation {
     /**
      * Writes until the registry has what is wanted.
      *
-     * @return a plan with obstacles if these have ended the run; otherwise the differences that it has removed
+     * @return the last plan if its obstacles have ended the run; otherwise a plan with all differences that the run has resolved
      * @throws MusterException if the registry refuses or does not answer, or if others keep changing the same instances
      */
     public Plan run() {
@@ -100,7 +101,7 @@ public final class Reconciliation {
         return confirmed;
     }
 
-    /** Whether further changes may have been executed. */
+    /** Whether a write had an unknown outcome, so that more changes than {@link #confirmed()} may have been executed. */
     public boolean isInDoubt() {
         return inDoubt;
     }
@@ -111,7 +112,8 @@ public final class Reconciliation {
     }
 
     private void write(List<Step> steps) {
-        // Removals are the last steps. Guarded ones wait for the others, because maintenance may cover a new instance.
+        // Removals are the last steps. With KEEP_SERVICES they get batches of their own, after all other steps: a new
+        // instance may turn out to be in maintenance, so the guard has to read it from the registry.
         int unguarded = reconciler.has(Mode.KEEP_SERVICES) ? kept(steps) : steps.size();
         writeBatches(steps.subList(0, unguarded));
         for (List<Step> removals : Lists.partition(steps.subList(unguarded, steps.size()), MAX_GUARDED_REMOVALS)) {

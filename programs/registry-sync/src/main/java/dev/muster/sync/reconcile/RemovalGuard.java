@@ -19,11 +19,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Finds the removals in a comparison that could be caused by incomplete input: of most instances of an owner, of a
- * whole service, and of a check that keeps calls away. Not thread-safe.
+ * Finds planned removals that could be caused by incomplete input. These are the removal of most instances of an owner, of a whole
+ * service, and of a failing health check that keeps calls away from an instance. Not thread-safe.
  *
- * <p>A service counts as removed if no instance of any owner or program remains. An instance in maintenance is not up.
- * With {@code --yes}, most refusals become warnings; the removal of most instances of an owner then passes without one.
+ * <p>A service counts as removed if no instance of any owner or program remains. An instance in maintenance does not count as up. With
+ * {@code --yes}, most refusals become warnings; the removal of most instances of an owner then passes without even a warning.
  */
 final class RemovalGuard {
     /** The minimum number of an owner's instances at which removing more than half is refused. With fewer, that is routine. */
@@ -45,7 +45,10 @@ final class RemovalGuard {
     private final Set<ServiceName> calledWithLease = new HashSet<>();
     private final Findings findings = new Findings(new ArrayList<>(), new ArrayList<>());
 
-    /** {@code hasLiveLease} is like {@link CatalogReader#hasLiveLease}, and is asked only if a warning depends on it. */
+    /**
+     * Creates a guard. {@code hasLiveLease} tells whether a service has an instance that takes calls under an unexpired lease; see
+     * {@link CatalogReader#hasLiveLease}. It is called only if a warning depends on the answer.
+     */
     RemovalGuard(Set<Mode> modes, Predicate<ServiceName> hasLiveLease) {
         this.modes = modes;
         this.hasLiveLease = hasLiveLease;
@@ -56,7 +59,10 @@ final class RemovalGuard {
         own.add(owner);
     }
 
-    /** Records a listed instance of somebody else. A copy from another site does not replace the own instances of a service. */
+    /**
+     * Records a listed instance that belongs to none of the owners. It counts as a remaining instance of its service, unless it is a copy
+     * from another site: a copy is no substitute for local instances.
+     */
     void ignores(ServiceInstance foreign) {
         if (Mirrors.origin(foreign.metadata()).isEmpty()) {
             keeps(foreign);
@@ -142,7 +148,7 @@ final class RemovalGuard {
         }
     }
 
-    /** Judges the removals from a service that keeps an instance. */
+    /** Adds obstacles or warnings for the removals from a service that keeps at least one instance. */
     private void judgePart(ServiceName service, int removed) {
         if (losingServers.contains(service) && !served.contains(service)) {
             doubt(service + ": this removes all instances that are up; no other one is up yet", "if that is intended");
@@ -175,9 +181,9 @@ final class RemovalGuard {
     }
 
     /**
-     * Whether the instance is up and not in maintenance. Refusals depend on this test, which is weaker than
-     * {@link ServiceInstance#takesCalls}, and has to stay so. Maintenance is tested separately, because a
-     * {@link CatalogReader} returns the status that it hides.
+     * Whether the instance is up and not in maintenance. This test is weaker than {@link ServiceInstance#takesCalls}, because it ignores
+     * the weight. It has to stay so, because it decides which removals are refused. Maintenance is tested separately, because a
+     * {@link CatalogReader} returns the status that the instance would have without maintenance.
      */
     static boolean isUp(ServiceInstance instance) {
         return instance.status() == InstanceStatus.UP && !instance.listing().inMaintenance();

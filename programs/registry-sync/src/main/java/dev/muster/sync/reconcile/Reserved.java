@@ -8,7 +8,7 @@ import dev.muster.reserved.ReservedNames;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The names that Muster's own programs use. Stateless. */
+/** Recognizes the namespaces and metadata keys that are reserved for Muster's own programs. Stateless. */
 public final class Reserved {
     private Reserved() {}
 
@@ -20,7 +20,7 @@ public final class Reserved {
         return key.startsWith(ReservedNames.METADATA_PREFIX);
     }
 
-    /** Returns a new map with the given entries, and with the reserved ones of the instance that they do not replace. */
+    /** Returns a new map with the reserved metadata entries of the listed instance and all {@code given} entries, which take precedence. */
     public static Map<String, String> keep(ServiceInstance listed, Map<String, String> given) {
         Map<String, String> metadata = new TreeMap<>(listed.metadata());
         metadata.keySet().removeIf(key -> !isMetadataKey(key));

@@ -11,7 +11,10 @@ import dev.muster.config.check.CheckResult;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The change of one instance. A plan can have very many, so the instances and the request are rebuilt on each call. Immutable. */
+/**
+ * The planned addition, change or removal of one instance. A plan can have very many steps, so a step stores its instances in packed
+ * form, and each accessor builds its result anew. Immutable.
+ */
 public final class Step {
     /** The kinds of steps in the order of execution, which ensures that a service does not become empty on the way. */
     public enum Kind {
@@ -36,7 +39,10 @@ public final class Step {
         return new Step(fresh.key(), null, new PackedInstance(fresh), false);
     }
 
-    /** Creates a change. {@code isUpdate} says whether an update can make it; otherwise it needs a registration. */
+    /**
+     * Creates a step that changes a listed instance. {@code isUpdate} says whether an update request is enough; otherwise the instance is
+     * registered again.
+     */
     static Step replace(ServiceInstance before, ServiceInstance after, boolean isUpdate) {
         return new Step(after.key(), new PackedInstance(before), new PackedInstance(after), isUpdate);
     }
@@ -76,7 +82,10 @@ public final class Step {
         };
     }
 
-    /** Whether a further comparison has to follow; see {@link ZeroWeight}. */
+    /**
+     * Whether the write reaches only an intermediate state, so that another comparison has to follow. For example, the weight 0 needs a
+     * registration and then an update; see {@link ZeroWeight}.
+     */
     boolean isPartial() {
         return change() instanceof Change.Register register && !after().equals(Optional.of(register.instance()));
     }
@@ -98,8 +107,9 @@ public final class Step {
     }
 
     /**
-     * Replaces UP by STARTING if a check has failed during maintenance, when checkers record a failure but set no
-     * status. The registration may arrive after the maintenance has ended.
+     * Replaces the status UP by STARTING if the instance's health check has failed during maintenance. In maintenance, checkers record a
+     * failure but do not change the status, so UP is outdated. Registering it would send calls to a failing instance if the maintenance
+     * ends before the registration arrives.
      */
     private static ServiceInstance withoutOutdatedPass(Listing listing, ServiceInstance wanted) {
         boolean isOutdated = listing.inMaintenance()

@@ -9,9 +9,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Carries the weight 0 through a registration, which cannot have it. The instance is registered as draining, so that it
- * gets no request, and an update then restores weight and status. A metadata entry stores the status in the meantime,
- * so that the next run completes one that was interrupted. Stateless.
+ * Gives an instance the weight 0 in two writes, because a registration cannot have that weight. The instance is first registered as
+ * draining, so that it gets no request. An update then sets the weight 0 and the wanted status. In between, a metadata entry stores the
+ * wanted status, so that the next run can finish the change if this run is interrupted. Stateless.
  */
 final class ZeroWeight {
     private static final String METADATA_KEY = ReservedNames.ZERO_WEIGHT;

@@ -7,21 +7,21 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A service of another site that a mirror would follow. Immutable.
+ * A service of another site that a mirror would copy with the given settings. Immutable.
  *
  * @param site the name of the site
  * @param service its name there, with the namespace
  * @param copy the local service with the copies
- * @param failover the rule of the local service of the same name; empty for none
+ * @param failover the failover rule of the local service of the same name, as text; empty for none
  */
 public record CopiedService(String site, String service, String copy, String failover) {
-    /** Selects from a listing of a site. */
+    /** Returns those services of a site's listing that the mirror would copy. */
     public static List<CopiedService> select(Sites sites, Site site, Stream<ServiceSummary> listing) {
         return selectNamed(
                 sites, site, listing.map(summary -> new ServiceName(summary.namespace(), summary.service())));
     }
 
-    /** Selects from the names of the services of a site. */
+    /** Returns those of the named services of a site that the mirror would copy. */
     public static List<CopiedService> selectNamed(Sites sites, Site site, Stream<ServiceName> names) {
         return names.filter(site::selects)
                 .map(name -> new CopiedService(

@@ -5,10 +5,10 @@ import dev.muster.config.check.ServicePatterns;
 import dev.muster.config.site.FailoverReport;
 
 /**
- * When local services get instances of other sites. Immutable.
+ * A rule that says when a mirror adds instances of other sites to local services. Immutable.
  *
  * @param services the local services
- * @param below how many instances have to take requests, or {@link #ALWAYS}
+ * @param below the failover begins when fewer local instances than this take requests; or {@link #ALWAYS}
  */
 public record FailoverRule(ServicePatterns services, int below) {
     /** The value of {@code below} that always adds all sites, because no service has this many instances. */

@@ -15,7 +15,7 @@ import java.util.Map;
  * @param address the URL of the API server, without a trailing slash
  * @param labels a label selector for Services; empty for all
  * @param family which address of a pod is copied
- * @param stale how long copies stay without contact
+ * @param stale how long the copies of pods stay listed while the mirror cannot reach the API server
  */
 public record KubernetesSettings(String address, String labels, Family family, Duration stale) {
     static final String KEY = "kubernetes";
@@ -33,7 +33,10 @@ public record KubernetesSettings(String address, String labels, Family family, D
         IPV6
     }
 
-    /** Reads the settings of a site. The address is empty if the section has a problem with it. */
+    /**
+     * Reads the settings of a site. If the configured address is missing or invalid, the problem is recorded in the section, and the
+     * result has an empty address.
+     */
     static KubernetesSettings read(Section site, Duration minStale, Map<String, String> environment) {
         return new KubernetesSettings(
                 site.required(KEY, text -> address(text.equals(IN_CLUSTER) ? ownCluster(environment) : text)),

@@ -11,14 +11,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Another site, as a mirror reads it. Immutable.
+ * The settings of a remote site whose services a mirror copies. Immutable.
  *
- * @param name its name at this site
+ * @param name the name by which the local cluster knows the site
  * @param endpoints the client ports of its nodes; none for Kubernetes
- * @param token identifies the mirror there
- * @param tls its authority, and the certificate of the mirror there
+ * @param token the token with which the mirror authenticates at the remote site
+ * @param tls the certificate authority of the remote site, and the client certificate that the mirror presents there
  * @param services what is copied
- * @param kubernetes empty for a cluster of Muster
+ * @param kubernetes the settings of a Kubernetes site; empty if the site is a Muster cluster
  */
 public record Site(
         String name,
@@ -47,12 +47,15 @@ public record Site(
         return new ServiceName(isDefault ? name : name + "-" + original.namespace(), original.service());
     }
 
-    /** Whether this local namespace is reserved for the copies of the site. For a pattern, whether all matching namespaces are. */
+    /**
+     * Whether this local namespace is reserved for the copies of the site. If the argument is a pattern such as {@code east-*}, returns
+     * whether all namespaces that match it are reserved.
+     */
     boolean claims(String namespace) {
         return originalOf(new ServiceName(namespace, "any")).isPresent();
     }
 
-    /** Says why an instance that is no copy should not be in a namespace for the copies of the site. */
+    /** Returns the message for a local instance that is in a namespace reserved for the copies of this site, but is not a copy. */
     public String sharedNamespace(InstanceKey own) {
         return "the own instance " + own
                 + " is in a namespace for the copies of this site, so its callers can get those, too,"

@@ -8,19 +8,22 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLHandshakeException;
 
 /**
- * A failed call to another site, in the terms of the file of sites. Immutable.
+ * A failed call to another site, with advice that refers to the settings in the mirror's configuration file. Immutable.
  *
  * @param text what was wrong, and what to change
  * @param isRejection whether a node was reached, but one side does not accept the other. Waiting does not help then
  */
 public record SiteFailure(String text, boolean isRejection) {
-    /** Matches the client's advice about TLS options and variables. It is replaced, because those configure the local cluster. */
+    /**
+     * Matches the client library's advice about TLS command-line options and environment variables. That advice is replaced, because
+     * those options configure the connection to the local cluster, not to the other site.
+     */
     private static final Pattern ALL_OPTIONS = Pattern.compile("--cacert, --cert [^)]*");
 
     private static final Pattern AUTHORITY_OPTION = Pattern.compile("--cacert[^)]*");
     private static final String PLACE = " of this site in the mirror's file";
 
-    /** Translates the failure of a client of that site. */
+    /** Converts an exception of the client that is connected to the other site. */
     public static SiteFailure of(MusterException failure) {
         String text = ALL_OPTIONS.matcher(failure.detail()).replaceAll("'cacert', 'cert' and 'key'" + PLACE);
         return new SiteFailure(

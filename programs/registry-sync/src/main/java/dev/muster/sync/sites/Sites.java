@@ -13,9 +13,10 @@ import java.util.stream.Stream;
  * The settings of a mirror. Immutable.
  *
  * @param all the other sites, the nearest one first
- * @param stale how long copies stay without a mirror, and those from a cluster of Muster without contact
- * @param returnAfter how long the own instances of a service have to suffice until its failover ends
- * @param failover the first rule that matches a service applies
+ * @param stale how long copies stay listed after the mirror has stopped. For a site that is a Muster cluster, also how long they stay
+ *     while the mirror cannot reach that site
+ * @param returnAfter how long a service must have enough local instances again before its failover ends
+ * @param failover the failover rules; the first one that matches a service applies
  */
 public record Sites(List<Site> all, Duration stale, Duration returnAfter, List<FailoverRule> failover) {
 
@@ -25,7 +26,7 @@ public record Sites(List<Site> all, Duration stale, Duration returnAfter, List<F
         failover = List.copyOf(failover);
     }
 
-    /** Returns how long the copies of a site stay without contact. */
+    /** Returns how long the copies of a site stay listed while the mirror cannot reach that site. */
     public Duration staleOf(Site site) {
         return site.kubernetes().map(KubernetesSettings::stale).orElse(stale);
     }
@@ -35,7 +36,7 @@ public record Sites(List<Site> all, Duration stale, Duration returnAfter, List<F
         return all.stream().anyMatch(site -> site.originalOf(local).isPresent());
     }
 
-    /** Returns the rule of a local service. */
+    /** Returns the failover rule that applies to a local service. */
     public Optional<FailoverRule> ruleOf(ServiceName local) {
         return failover.stream()
                 .filter(rule -> rule.services().matches(local.namespace(), local.service()))
@@ -55,7 +56,10 @@ public record Sites(List<Site> all, Duration stale, Duration returnAfter, List<F
                         + " from the local services at once; give all mirrors of this cluster the same file");
     }
 
-    /** Returns the first site or the rule that these settings lack to continue a failover. */
+    /**
+     * Returns what these settings lack to continue the reported failover: the first missing site, or else the missing failover rule.
+     * Empty if they lack nothing.
+     */
     public Optional<String> lackOf(FailoverReport report) {
         String[] name = report.service().split("/", -1);
         if (name.length != 2) {

@@ -29,11 +29,11 @@ import java.util.function.UnaryOperator;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 
-/** Reads the file of a mirror, and collects all problems with their line. Each instance reads one file. */
+/** Reads the configuration file of a mirror, and collects all problems with their line numbers. Each object reads one file. */
 public final class SitesFile {
     /**
-     * The minimum of {@code stale}, which is the TTL of the mirror's lease. A killed mirror leaves two thirds of it,
-     * and its successor has to take over the lock and all copies within that time.
+     * The minimum of the setting {@code stale}, which is also the TTL of the mirror's lease. When a mirror is killed, two thirds of the
+     * TTL remain, and the next mirror has to take over the lock and all copies within that time.
      */
     private static final Duration MIN_STALE = Duration.ofSeconds(30);
 

@@ -131,8 +131,8 @@ public final class GrpcFleetAdmin implements FleetAdmin {
     }
 
     /**
-     * Reads all pages into one report, sorted by rank. Pages can come from different nodes, so the report has the latest coverage
-     * gap of any page.
+     * Reads all pages into one report, sorted by rank. Pages can come from different nodes, and each node may lack the losses of a
+     * different period. The report has the gap that ends last.
      */
     private static <M, T> Report<T> readAll(
             ToLongFunction<M> rank, Function<M, T> convert, Function<String, Page<M>> read) {

@@ -36,8 +36,8 @@ import java.util.Optional;
 public final class GrpcMaintenanceAdmin implements MaintenanceAdmin {
     private static final int PAGE_SIZE = 1_000;
     /**
-     * The maximum number of attempts of a start or an end. With the default timeout of commands, this is enough time for a million
-     * instances.
+     * The maximum number of attempts to start or end maintenance. With the default request timeout of the command-line tool, they give
+     * the leader enough time to change a million instances.
      */
     private static final int MAX_ATTEMPTS = 60;
 

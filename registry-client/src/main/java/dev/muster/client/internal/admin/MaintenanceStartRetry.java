@@ -17,8 +17,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Retries the start of a maintenance until its condition holds. It polls with previews, which add nothing to the log, but only the
- * write decides. Nodes keep no state for a waiting caller, so a leader change has no effect. Used for one call. Not thread-safe.
+ * Retries the start of a maintenance until its condition holds. Between attempts it polls with previews, because they add nothing to the
+ * replicated log. A preview is only a hint: the start request itself checks the condition. Nodes keep no state for a waiting caller, so a
+ * leader change has no effect. Used for one call. Not thread-safe.
  */
 final class MaintenanceStartRetry {
 
@@ -92,8 +93,8 @@ final class MaintenanceStartRetry {
         List<String> tooSmall = now.tooSmall().stream()
                 .filter(service -> !request.mayEmpty().contains(service))
                 .toList();
-        // Fail for a service that is too small only at the first check. One that shrinks later is probably being
-        // restarted.
+        // Fail for a service with too few instances only at the first check. A service that shrinks later is probably
+        // being restarted, so waiting may help.
         if (!isWorthWaiting && !tooSmall.isEmpty()) {
             String advice =
                     request.scope().host().isEmpty() && request.scope().id().isEmpty()

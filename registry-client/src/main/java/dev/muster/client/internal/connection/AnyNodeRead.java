@@ -18,7 +18,10 @@ final class AnyNodeRead implements CallKind {
     private int tooOldAnswers;
     private int unsupportedAnswers;
 
-    /** Creates a read. {@code isQuick} means that a healthy node always answers at once, so the router may move a slow attempt. */
+    /**
+     * Creates a read. {@code isQuick} means that a healthy node always answers at once, so the router may cancel a slow attempt and retry
+     * it at another node.
+     */
     AnyNodeRead(NodeChoice nodes, Supplier<Duration> attemptTimeout, boolean isQuick) {
         this.nodes = nodes;
         this.attemptTimeout = attemptTimeout;
@@ -69,8 +72,8 @@ final class AnyNodeRead implements CallKind {
     }
 
     /**
-     * Limits an attempt to a share of the timeout. Once a large response has begun to arrive, the attempt gets all the remaining
-     * time, because a share may never be enough.
+     * Limits an attempt to a fraction of the request timeout. Once a large response has begun to arrive, later attempts get all the
+     * remaining time, because the transfer may never fit into that fraction.
      */
     @Override
     public Duration timeLimit(Duration remaining, boolean hasLongAnswer) {

@@ -10,8 +10,8 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Creates the idempotency keys of direct writes from the newest position that a response has shown. Confined to the
- * event loop.
+ * Creates the idempotency keys of direct writes (writes outside the session). Each key contains the newest registry position (epoch and
+ * revision) that the client has seen in a response. Confined to the event loop.
  */
 final class AutomaticKeys {
     /**
@@ -52,7 +52,8 @@ final class AutomaticKeys {
             return;
         }
         if (header.getEpochId() != position.getEpochId()) {
-            // A new epoch resets both: only a restore can lower the revision or the feature level.
+            // A new epoch resets both the position and the feature level. Within an epoch they only rise, but a restore
+            // can lower them.
             position = header;
             featureLevel = 0;
             validUntil = nanos.getAsLong();

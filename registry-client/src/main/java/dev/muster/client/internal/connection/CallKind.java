@@ -51,8 +51,8 @@ sealed interface CallKind permits AnyNodeRead, AnyNodeWrite, OneNodeCall, HedgeS
     }
 
     /**
-     * Returns whether another attempt of the same hedged call has already delivered the result, so that a failure of this one
-     * counts less against its node.
+     * Returns whether another attempt of the same hedged call has already delivered the result, so that a failure of this attempt does
+     * not necessarily mark its node as failed.
      */
     default boolean isOutrun() {
         return false;

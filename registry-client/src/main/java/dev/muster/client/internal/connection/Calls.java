@@ -9,7 +9,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The {@link UnaryCalls} for the application. They use the current {@link Connections}, and a restart ends them. Thread-safe. */
+/**
+ * Makes {@link UnaryCalls} on behalf of the application. Each call uses the current {@link Connections}, and fails if the client's event
+ * loop restarts before the call has ended. Thread-safe.
+ */
 public final class Calls {
     private final RestartingLoop loop;
     private final Supplier<Connections> connections;
@@ -19,37 +22,41 @@ public final class Calls {
         this.connections = connections;
     }
 
-    /** See {@link UnaryCalls#read(MethodDescriptor, Object)}. */
+    /** Reads from any node, and from the others if that one cannot answer; see {@link UnaryCalls#read(MethodDescriptor, Object)}. */
     public <Q, R> CompletableFuture<R> read(MethodDescriptor<Q, R> method, Q request) {
         return loop.call(Kind.READ, () -> current().read(method, request));
     }
 
-    /** See {@link UnaryCalls#readNode}. */
+    /** Reads from the node at this address, with one attempt; see {@link UnaryCalls#readNode}. */
     public <Q, R> CompletableFuture<R> readNode(String address, MethodDescriptor<Q, R> method, Q request) {
         return loop.call(Kind.READ, () -> current().readNode(address, method, request));
     }
 
-    /** See {@link UnaryCalls#write}. */
+    /** Writes through any node, with an automatic idempotency key; see {@link UnaryCalls#write}. */
     public <Q, R> CompletableFuture<R> write(MethodDescriptor<Q, R> method, Q request) {
         return loop.call(Kind.WRITE, () -> current().write(method, request));
     }
 
-    /** Like {@link #write(MethodDescriptor, Object)}, with a result {@linkplain Futures#forCaller for the application}. */
+    /**
+     * Like {@link #write(MethodDescriptor, Object)}, but converts the response, and returns a future that can be
+     * {@linkplain Futures#forCaller handed to the application}: it fails with the original exception, and cancelling it does not cancel
+     * the write.
+     */
     public <Q, R, T> CompletableFuture<T> write(MethodDescriptor<Q, R> method, Q request, Function<R, T> result) {
         return loop.call(Kind.WRITE, () -> Futures.forCaller(loop, current().write(method, request), result));
     }
 
-    /** See {@link DirectWrites#idempotent}. */
+    /** Sends a write that is safe to retry because a second execution changes nothing; see {@link DirectWrites#idempotent}. */
     public <Q, R> CompletableFuture<R> writeIdempotent(MethodDescriptor<Q, R> method, Q request) {
         return loop.call(Kind.WRITE, () -> current().writes().idempotent(method, request));
     }
 
-    /** See {@link DirectWrites#single}. */
+    /** Sends a write that is retried only if it was certainly not executed; see {@link DirectWrites#single}. */
     public <Q, R> CompletableFuture<R> writeOnce(MethodDescriptor<Q, R> method, Q request) {
         return loop.call(Kind.WRITE, () -> current().writes().single(method, request));
     }
 
-    /** See {@link UnaryCalls#writeNode}. */
+    /** Writes to the node at this address, with one attempt; see {@link UnaryCalls#writeNode}. */
     public <Q, R> CompletableFuture<R> writeNode(String address, MethodDescriptor<Q, R> method, Q request) {
         return loop.call(Kind.WRITE, () -> current().writeNode(address, method, request));
     }

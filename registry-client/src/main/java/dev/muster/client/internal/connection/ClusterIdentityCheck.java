@@ -13,18 +13,22 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Keeps unary calls in the {@link HomeCluster}. Their requests name no cluster, so the client has to check the answers. That is too
- * late for a write, and an error has no header. Therefore a client that knows of other clusters asks a node for its status before
- * the first call to it, and again after each failure of the connection. Confined to the event loop.
+ * Ensures that unary calls use only nodes of the client's own cluster, the {@link HomeCluster}. A unary request names no cluster, so the
+ * client has to check the header of each response. That is not always enough: a write has already been executed by then, and an error has
+ * no header. Therefore a client that knows of other clusters asks a node for its status before the first call to it, and again after each
+ * failure of the connection. Confined to the event loop.
  */
 final class ClusterIdentityCheck {
     private final Supplier<HomeCluster> home;
     private final NodePool nodePool;
 
-    /** The nodes whose last answer was admitted. The next route to an address may lead to another node. */
+    /**
+     * The addresses whose last answer came from a cluster that the client may use, each with the route (connection) of that answer. The
+     * route is stored because another route to the same address may lead to another node.
+     */
     private final Map<String, Route> admittedNodes = new HashMap<>();
 
-    /** The nodes whose last answer was not admitted. */
+    /** The addresses whose last answer came from a cluster that the client must not use. */
     private final Set<String> refusedNodes = new HashSet<>();
 
     private long admittedEpoch;
@@ -71,7 +75,7 @@ final class ClusterIdentityCheck {
         return true;
     }
 
-    /** See {@link HomeCluster#includes}. */
+    /** Returns whether the node with this status belongs to the client's cluster, or the client knows no cluster yet. */
     boolean includes(StatusResponse status) {
         return home.get().includes(status);
     }

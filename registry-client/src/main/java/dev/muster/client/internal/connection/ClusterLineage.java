@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A cluster and its place in a series of restores. Each restore founds a cluster with new ids.
  *
- * <p>From feature level 4 on, a restore takes its ordinal and its first revision from the clock, so the header of any answer tells
- * which of two restores is the later one. Below that level the ordinal only counts the restores that led to a cluster. Immutable.
+ * <p>From feature level 4 on, a restore derives its epoch ordinal and its first revision from the wall clock, so the header of any answer
+ * tells which of two restores is the later one. Below that level the ordinal only counts the restores that led to a cluster. Immutable.
  *
  * @param clusterId the id of the cluster; empty if only a header is known
  * @param id the id of the epoch, which each header contains
- * @param ordinal 1 for a cluster that was founded without a backup
+ * @param ordinal the ordinal of the epoch, which orders restores; 1 for a cluster that was founded without a backup
  * @param revision any revision of the epoch
  * @param origin the restore that founded the cluster; null if there was none, or if it is not known
  */
@@ -38,17 +38,23 @@ record ClusterLineage(
             .thenComparingLong(epoch -> epoch.isFromClock() ? epoch.revision : 0)
             .thenComparingLong(epoch -> epoch.origin == null ? 0 : epoch.origin.timeMillis);
 
-    /** The lowest revision that a restore takes from the clock; see {@link Header#getEpochId}. */
+    /**
+     * The lowest revision of an epoch whose position is derived from the wall clock. Such an epoch begins at this value plus the
+     * microsecond of the day of the restore; see {@link Header#getEpochId}.
+     */
     private static final long MIDNIGHT_REVISION = 10_000_000_000L;
 
     /**
-     * A restore.
+     * The restore that founded a cluster.
      *
      * @param ancestors the cluster whose backup was restored, followed by those of its own ancestors that are still known
      * @param timeMillis when the new epoch began, on the registry clock
      */
     record Origin(List<String> ancestors, long timeMillis) {
-        /** Reads the events of the type {@code RESTORED}, oldest first. Empty if the last one has begun another epoch. */
+        /**
+         * Derives the founding restore of the epoch with this ordinal from the {@code RESTORED} events, which must be ordered oldest
+         * first. Empty if there are none, or if the last one began another epoch.
+         */
         static Optional<Origin> of(List<Event> restores, long ordinal) {
             List<String> ancestors = new ArrayList<>();
             Event own = null;
@@ -63,7 +69,10 @@ record ClusterLineage(
         }
     }
 
-    /** The epoch of an answer, without its origin. */
+    /**
+     * Creates a lineage from the header of a response. A header does not say from which cluster this one was restored, so {@code origin}
+     * is null.
+     */
     static ClusterLineage of(String clusterId, Header header) {
         return new ClusterLineage(clusterId, header.getEpochId(), header.getEpochOrdinal(), header.getRevision(), null);
     }
@@ -81,7 +90,10 @@ record ClusterLineage(
         return origin == null ? List.of() : origin.ancestors;
     }
 
-    /** Whether both epochs are from the clock, and this is the later one. */
+    /**
+     * Whether both clusters come from restores that derived their position from the wall clock (feature level 4 or higher), and this
+     * cluster was restored later.
+     */
     boolean isLaterByClockThan(ClusterLineage other) {
         return isFromClock()
                 && other.isFromClock()
@@ -94,7 +106,7 @@ record ClusterLineage(
         return ordinal > other.ordinal || isLaterByClockThan(other);
     }
 
-    /** Whether this cluster descends from the other one, or is a later restore of one of its ancestors or their descendants. */
+    /** Whether this cluster descends from the other one, or the two have a common ancestor and this one was restored later. */
     boolean isLaterRestoreOf(ClusterLineage other) {
         if (ancestors().contains(other.clusterId)) {
             return true;
@@ -109,8 +121,8 @@ record ClusterLineage(
     }
 
     /**
-     * Returns why this cluster is not proven to succeed the other one, as a phrase that follows its name in a message; empty if it
-     * is. A successor is a {@linkplain #isLaterRestoreOf later restore} whose ordinal is not lower.
+     * Returns why this cluster is not proven to be the successor of the other one; empty if it is. The text is a phrase that follows the
+     * name of this cluster in a message. A successor is a {@linkplain #isLaterRestoreOf later restore} whose epoch ordinal is not lower.
      */
     Optional<String> whyNoSuccessorOf(ClusterLineage other) {
         if (!isRestored()) {

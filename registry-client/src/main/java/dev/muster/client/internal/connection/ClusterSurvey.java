@@ -64,8 +64,8 @@ public final class ClusterSurvey {
     }
 
     /**
-     * Returns the epoch of a node that has sent this cluster id and this header. For a restored cluster, asks the node for the
-     * origin and includes it if available.
+     * Returns the lineage of the cluster whose node has sent this cluster id and this header. If the cluster was restored, asks the node
+     * from which clusters it descends, and includes that if the node can tell.
      */
     CompletableFuture<ClusterLineage> epoch(String address, String clusterId, Header header) {
         ClusterLineage epoch = ClusterLineage.of(clusterId, header);

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
-/** The components with which a client reaches the nodes. A restart of its event loop replaces them. They are confined to the event loop. */
+/**
+ * The components with which a client reaches the nodes. They are replaced when the client's event loop restarts after a failure. Confined
+ * to the event loop.
+ */
 public final class Connections {
     private final ClientOptions options;
     private final EventLoop loop;
@@ -32,7 +35,7 @@ public final class Connections {
         discovery = new Discovery(loop, nodePool, calls, random);
     }
 
-    /** Takes over what the connections before a restart have learned: the members, and which cluster is the client's. */
+    /** Copies from the components before a restart what they have learned: the members, and which cluster the client belongs to. */
     public void continueFrom(Connections previous) {
         nodePool.router().nodes().continueFrom(previous.nodePool.router().nodes());
         home.continueFrom(previous.home);

@@ -32,7 +32,10 @@ public final class DirectWrites {
         this.keys = new AutomaticKeys(loop::nanoTime, random);
     }
 
-    /** Writes with an automatic key, or like {@link #single} if the cluster does not support these. */
+    /**
+     * Writes with an automatic idempotency key. If the cluster does not support such keys, the write is retried only if it was certainly
+     * not executed, like {@link #single}.
+     */
     <Q, R> CompletableFuture<R> keyed(MethodDescriptor<Q, R> method, Q request) {
         return start(new Write<>(
                 method, request, () -> keys.next().map(WriteAttempts::keyed).orElseGet(WriteAttempts::single)));
@@ -108,12 +111,13 @@ public final class DirectWrites {
         }
 
         /**
-         * Fetches a newer position and restarts the write with a new key. This is safe because the old key was too old, so no
-         * attempt with it can be executed. The client may be able to reach only followers.
+         * Fetches a newer registry position, and restarts the write with an idempotency key that contains it. This is safe because the
+         * registry has refused the old key as too old, so no attempt with that key can be executed. The position first comes from a
+         * status request, because the client may be able to reach only followers.
          */
         private void beginWithNewKey() {
-            // If keys from a status were too old as well, that node lags. Then use Confirm, which only the leader
-            // answers.
+            // If the positions from several status responses were too old as well, the answering node lags behind. Then
+            // use Confirm, which only the leader answers.
             CompletableFuture<?> position = ++newKeys <= KEYS_FROM_A_STATUS
                     ? calls.read(ClusterGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), deadline)
                     : calls.read(ClusterGrpc.getConfirmMethod(), ConfirmRequest.getDefaultInstance(), deadline);

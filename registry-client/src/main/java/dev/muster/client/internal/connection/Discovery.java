@@ -102,7 +102,8 @@ public final class Discovery {
                 (answer, failure) -> loop.execute(() -> {
                     requestPending = false;
                     if (answer == null) {
-                        // Only failures of other calls are a reason to shorten the interval.
+                        // Undo any shortening of the interval that this request's own failure has caused. Only failures
+                        // of other calls are a reason to ask sooner.
                         interval = next;
                     } else if (answer.getMembersCount() > 0) {
                         updateMembers(answer.getMembersList());

@@ -14,8 +14,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of a {@link HedgedCall}, which selects the node and checks its cluster. It is retried only if the node limits the rate of
- * requests. Cancelling its result also cancels it at the node. Confined to the event loop.
+ * The policy for one RPC within a {@link HedgedCall}. The hedged call, not this class, selects the node and checks its cluster. The RPC
+ * is retried only if the node limits the rate of requests. Cancelling its result also cancels it at the node. Confined to the event loop.
  */
 final class HedgeStep implements CallKind {
     private final String address;
@@ -28,7 +28,8 @@ final class HedgeStep implements CallKind {
      * Creates a step.
      *
      * @param waits whether the call may block at the node for a long time
-     * @param hasAlternative whether the hedged call has a node left to try; lack of memory is then {@code UNAVAILABLE}
+     * @param hasAlternative whether the hedged call has a node left to try. If so, a refusal for lack of memory is reported as
+     *     {@code UNAVAILABLE}, so that the hedged call continues at the next node
      * @param isOutrun whether another step has given the result
      */
     HedgeStep(String address, boolean waits, boolean hasAlternative, BooleanSupplier isOutrun) {

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class HedgedCall<R> {
     /**
-     * The hedge delay is the total time divided by this number. Each node gets several attempts, because a follower is silent while
-     * its leader is.
+     * The hedge delay (the time until the next attempt begins) is the total time divided by this number. The number is high enough for
+     * several attempts at each node, because a working follower also does not answer while its leader hangs.
      */
     private static final int TURNS = 16;
 
@@ -205,8 +205,9 @@ final class HedgedCall<R> {
     }
 
     /**
-     * Returns the timeout of one call. With a single address it is half of the time: the address may stand for several nodes, and a
-     * timeout replaces the connection if no search does.
+     * Returns the timeout of one RPC. If the client has only one address, it is half of the available time. That address may lead to
+     * several nodes, as with a load balancer, and the timeout forces a new connection in case the router's search for a better one has
+     * not replaced it.
      */
     private Duration callTimeout() {
         return untilDue()

@@ -45,7 +45,7 @@ public final class HomeCluster {
      */
     static final Duration OUTAGE_TIMEOUT = Duration.ofSeconds(10);
 
-    /** The pause between two surveys. */
+    /** The pause between two surveys, in which the client asks all nodes which cluster they serve. */
     static final Duration SURVEY_PAUSE = Duration.ofSeconds(2);
 
     private static final Logger LOG = LoggerFactory.getLogger(HomeCluster.class);
@@ -108,7 +108,8 @@ public final class HomeCluster {
     void continueFrom(HomeCluster previous) {
         replaced = previous.replaced;
         epoch = previous.epoch;
-        // The id is missing if the restart has interrupted the move to a later restore.
+        // Stay unbound if the cluster id is unknown. That happens if the restart has interrupted the move to a restored
+        // cluster.
         bound = previous.bound && !epoch.clusterId().isEmpty();
     }
 
@@ -116,7 +117,7 @@ public final class HomeCluster {
         listeners.add(listener);
     }
 
-    /** Returns the cluster id for a hello; empty if any cluster is accepted. */
+    /** Returns the cluster id to send in the first message (hello) of a stream; empty if any cluster is accepted. */
     public String id() {
         return bound ? epoch.clusterId() : "";
     }
@@ -143,7 +144,10 @@ public final class HomeCluster {
         return admits(ClusterLineage.of("", answer));
     }
 
-    /** Like {@link #admits(Header)}. Asks the node for the origin of a restore that the client has not met before. */
+    /**
+     * Like {@link #admits(Header)}. If the answer moves the client to a restored cluster that is new to it, also asks the node from which
+     * clusters that one descends.
+     */
     boolean admits(String address, ClusterLineage answering) {
         long before = epoch.id();
         boolean admitted = admits(answering);
@@ -178,7 +182,10 @@ public final class HomeCluster {
         return true;
     }
 
-    /** Checks the answer to a hello. Returns the error with which the stream has to end; empty if it has reached the cluster. */
+    /**
+     * Checks the cluster in a node's answer to the first message (hello) of a stream. Returns the error with which the stream has to end;
+     * empty if the stream has reached a cluster that the client accepts.
+     */
     public Optional<Error> greeted(String address, String clusterId, Header header) {
         ClusterLineage greeting = ClusterLineage.of(clusterId, header);
         if (bound ? !id().equals(clusterId) : !mayBind(greeting)) {
@@ -197,7 +204,8 @@ public final class HomeCluster {
             bound = true;
         }
         if (epoch.origin() == null) {
-            // Fetch the origin now. It is needed to recognize other restores when this cluster can no longer be asked.
+            // Ask now from which clusters this one descends. That is needed to recognize related restores later, when
+            // this cluster may no longer answer.
             loop.whenDone(survey.epoch(address, clusterId, header), (known, failure) -> learnOrigin(known, previous));
         }
         served();
@@ -205,8 +213,8 @@ public final class HomeCluster {
     }
 
     /**
-     * Returns whether the streams may bind to this cluster. A replaced one is refused. So is a lower epoch while the current one is
-     * known only from a header, because it may be the origin of the current one.
+     * Returns whether the streams may bind to this cluster. A replaced cluster is refused. A cluster with a lower epoch is refused too
+     * while the current cluster is known only from a response header, because the current cluster may have been restored from it.
      */
     private boolean mayBind(ClusterLineage greeting) {
         return !isReplaced(greeting) && !(epoch.clusterId().isEmpty() && epoch.isAbove(greeting));

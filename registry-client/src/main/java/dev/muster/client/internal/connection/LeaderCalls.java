@@ -69,8 +69,9 @@ public final class LeaderCalls {
     }
 
     /**
-     * Runs a call whose refusal with {@code CONFLICT} counts only in the {@link HomeCluster}. A refusal has no header, so an unknown
-     * node is asked for its status afterwards. It is asked before if the client knows of other clusters.
+     * Runs a call, and accepts a {@code CONFLICT} refusal only from a node of the {@link HomeCluster}. A refusal has no header that names
+     * the cluster, so a node whose cluster is not known is asked for its status after the refusal. If the client knows of other clusters,
+     * the node is asked before the call.
      */
     public <R> CompletableFuture<R> unlessOtherCluster(Node node, Supplier<CompletableFuture<R>> call) {
         CompletableFuture<R> answer =

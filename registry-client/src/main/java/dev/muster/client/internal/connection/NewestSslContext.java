@@ -57,7 +57,10 @@ public final class NewestSslContext extends SslContext {
         }
     }
 
-    /** Reads changed files, and logs whether the certificate of the client expires soon. Returns whether it was replaced since the last check. */
+    /**
+     * Reads changed files, and logs whether the certificate of the client expires soon. Returns whether the certificate was replaced
+     * since the last check.
+     */
     public boolean check() {
         newest();
         List<X509Certificate> before = checkedChain;

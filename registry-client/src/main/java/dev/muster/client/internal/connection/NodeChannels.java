@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * The channels to one node. A node accepts 128 concurrent calls on a connection, and gRPC queues the rest. So calls that block at
- * the node get only a small share of the first channel, and further channels of their own. Confined to the event loop.
+ * The channels to one node. A node accepts 128 concurrent calls on a connection, and gRPC queues the rest. Calls that block at the node,
+ * such as waits for a lock, could thus delay all others. So they get only a few of the first channel's slots, and beyond that channels of
+ * their own. Confined to the event loop.
  */
 final class NodeChannels {
     static final int WAITS_ON_FIRST_CHANNEL = 32;

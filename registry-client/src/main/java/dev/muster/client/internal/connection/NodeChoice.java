@@ -13,15 +13,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the node for each attempt of one call. That is the client's home, until a node has no memory for the call. The call then
- * tries the nodes in turn. The home stays, because that node still serves the streams that it has admitted. Confined to the event loop.
+ * Selects the node for each attempt of one call. Attempts go to the client's preferred node (its home) until a node refuses the call for
+ * lack of memory. The call then tries the nodes in turn. Such a refusal does not change the preferred node, because that node still
+ * serves the streams that it has already accepted. Confined to the event loop.
  */
 final class NodeChoice {
     private final EventLoop loop;
     private final NodePool nodePool;
     /** When each node that had no memory may be asked again, by the loop's clock. */
     private final Map<String, Long> fullUntil = new HashMap<>();
-    /** The node of the next attempt; null for the home. */
+    /** The node of the next attempt; null for the client's preferred node. */
     private @Nullable String detour;
 
     NodeChoice(EventLoop loop, NodePool nodePool) {
@@ -52,7 +53,10 @@ final class NodeChoice {
         return Times.longer(requested, backoff);
     }
 
-    /** Returns the error of a {@link TlsMismatch}, with which no node can be reached; empty if there is none. */
+    /**
+     * Returns the error that ends the call if the request was not sent and the client's TLS settings do not match the cluster
+     * ({@link TlsMismatch}); otherwise empty.
+     */
     Optional<MusterException> tlsMismatch(CallFailure failure) {
         return failure.delivered() ? Optional.empty() : nodePool.tlsMismatch();
     }

@@ -26,7 +26,10 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The channels of a client, one for each {@link Route}. Does the I/O of the {@link Router}. Confined to the event loop. */
+/**
+ * The gRPC channels of a client, one for each {@link Route} (a connection to an address). The {@link Router} decides which connections to
+ * use, and this class opens, probes and closes them. Confined to the event loop.
+ */
 public final class NodePool {
     private static final Logger LOG = LoggerFactory.getLogger(NodePool.class);
 
@@ -64,7 +67,7 @@ public final class NodePool {
         return router;
     }
 
-    /** See {@link Nodes#addresses}. Thread-safe. */
+    /** Returns the addresses of the nodes that the client may use; see {@link Nodes#addresses}. Thread-safe. */
     public List<String> addresses() {
         return router.nodes().addresses();
     }
@@ -116,7 +119,7 @@ public final class NodePool {
         return tlsMismatch.failure();
     }
 
-    /** See {@link Router#failed}. */
+    /** Records that a call or a stream on this route has failed, so that the router can move to another node; see {@link Router#failed}. */
     public void failed(Route route, CallFailure failure) {
         if (!failure.answered()) {
             LOG.debug("no connection to node {}", failure.describe(route.address()));

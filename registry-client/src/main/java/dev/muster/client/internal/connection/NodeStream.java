@@ -88,7 +88,10 @@ public final class NodeStream<Q, R> {
         }
     }
 
-    /** Ends the stream as failed unless a frame arrives in time, by a {@link LagAwareTimer}. Replaces an earlier limit. */
+    /**
+     * Ends the stream as failed unless a frame arrives within this time. Replaces an earlier limit. The limit is extended while the event
+     * loop lags; see {@link LagAwareTimer}.
+     */
     public void expectFrameWithin(Duration time) {
         silenceTimer.cancel();
         if (!ended) {
@@ -107,7 +110,10 @@ public final class NodeStream<Q, R> {
         }
     }
 
-    /** Returns the options for a call whose node does not count as silent while parts of a long frame arrive. */
+    /**
+     * Returns call options with which the arriving parts of a large frame extend the limit of {@link #expectFrameWithin}, so that the
+     * node does not count as silent.
+     */
     public CallOptions allowLongFrames() {
         return CallOptions.DEFAULT.withStreamTracerFactory(new ProgressTracer(() -> {}, () -> hasProgress = true));
     }

@@ -21,9 +21,15 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Sends the probes of the router, and turns their answers into reports. Confined to the event loop. */
+/**
+ * Sends the requests with which the router tests whether a node is usable, and converts the answers to {@link ProbeResult}s. Confined to
+ * the event loop.
+ */
 public final class Probes {
-    /** A node with watches confirms its state each second, except in an election. */
+    /**
+     * The maximum age of a node's state at which the node still counts as being in contact with a majority. A node with watches has its
+     * state confirmed every second, except during a leader election.
+     */
     public static final Duration MAX_AGE = Duration.ofSeconds(8);
 
     private final EventLoop loop;

@@ -5,8 +5,8 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * The clusters that the client knows to have been replaced by a restore. Hellos and events name a cluster by its id, other answers
- * only by the id of its epoch, so both are kept. Confined to the event loop.
+ * The clusters that the client knows to have been replaced by a restore. Stream handshakes (hellos) and events name a cluster by its
+ * cluster id, other responses only by its epoch id, so both kinds of ids are kept. Confined to the event loop.
  */
 final class ReplacedClusters {
     /** Beyond this number the oldest ids are forgotten. */

@@ -31,7 +31,8 @@ public final class TokenInterceptor implements ClientInterceptor {
                 try {
                     headers.put(AUTHORIZATION, "Bearer " + token.get());
                 } catch (RuntimeException e) {
-                    // Ends only this call. A stream is opened again after a pause.
+                    // If the token supplier throws, fail only this call. If the call is a stream, the client opens it
+                    // again after a pause.
                     throw Status.INTERNAL
                             .withDescription("the supplier of the token failed: " + e)
                             .withCause(e)

@@ -222,7 +222,10 @@ final class UnaryCall<Q, R> {
         }
     }
 
-    /** Cancels the attempt. The next one follows its end, because only then is it certain whether the request was sent. */
+    /**
+     * Cancels the current attempt. The next attempt begins only after gRPC has reported the end of this one, because only then is it
+     * certain whether the request was sent.
+     */
     private void abandonAttempt() {
         backoff.reset();
         if (current != null) {
@@ -287,8 +290,8 @@ final class UnaryCall<Q, R> {
     }
 
     private void reportSilence(CallFailure failure) {
-        // Do not blame a node that has responded meanwhile for an attempt that lost the hedge. It has probably
-        // forwarded the attempt to a former leader.
+        // Mark the node as failed, unless this attempt lost the race of a hedged call and the node has responded to
+        // something else meanwhile. Such a node has probably forwarded the attempt to a former leader.
         if (!(kind.isOutrun() && route().wasHeardAfter(startNanos))) {
             context.reachability().failed(address());
             guard.connectionFailed(address());
@@ -299,8 +302,8 @@ final class UnaryCall<Q, R> {
     private void retryOrFail(CallFailure failure) {
         Optional<Duration> pause = kind.retryAfter(address(), failure, backoff.next());
         long remaining = deadline - loop.nanoTime();
-        // Retry a write only if enough time is left. If it ran into its deadline, its outcome would be unknown, while
-        // it is certain now.
+        // Retry a write only if enough time is left for a whole attempt. An attempt that runs into the deadline would
+        // turn a certain outcome into an unknown one.
         Duration attemptTime = kind.isWrite() ? Times.MIN_ATTEMPT_TIMEOUT : Duration.ZERO;
         if (pause.isPresent() && remaining > pause.get().plus(attemptTime).toNanos()) {
             loop.schedule(pause.get(), this::attempt);

@@ -25,10 +25,13 @@ import java.util.random.RandomGenerator;
  * node outside of the {@link HomeCluster} counts as one that has failed. Thread-safe.
  */
 public final class UnaryCalls {
-    /** The timeout of the shared reconnection attempt. After it, each hedged call that waited for it makes one attempt of its own. */
+    /**
+     * The timeout of the reconnection attempt that all hedged calls share while no node is reachable. When it has passed, each waiting
+     * hedged call makes one attempt of its own.
+     */
     private static final Duration RECONNECTION_TIME = Duration.ofSeconds(10);
 
-    /** A call is lost if it has not ended this long after its deadline. Also the interval of the check. */
+    /** A call that gRPC has not ended this long after its deadline is aborted. Also the interval of the check for such calls. */
     private static final Duration OVERDUE_TIME = Duration.ofSeconds(1);
 
     private final EventLoop loop;
@@ -114,8 +117,8 @@ public final class UnaryCalls {
     }
 
     /**
-     * Finds a responsive node before a write, if there is a choice, because a write without a key cannot be moved away from a node
-     * that hangs. Completes on the event loop: with the status of that node, or with null if none was asked.
+     * Finds a responsive node before a write, if there is a choice, because a write without an idempotency key cannot be moved away from
+     * a node that hangs. Completes on the event loop: with the status of that node, or with null if none was asked.
      */
     CompletableFuture<?> selectAnsweringNode(boolean needsStatus, long deadlineNanos) {
         boolean hasChoice = nodePool.addresses().size() > 1;

@@ -57,7 +57,7 @@ final class WriteAttempts {
         return key != null;
     }
 
-    /** Returns a channel that sends the key. */
+    /** Returns a channel that adds the idempotency key, if there is one, to the headers of each call. */
     Channel withKey(Channel channel) {
         if (key == null) {
             return channel;
@@ -68,8 +68,9 @@ final class WriteAttempts {
     }
 
     /**
-     * Returns the timeout of the next attempt. A keyed write gives up on a silent node after {@code share}. Retries after an
-     * unknown outcome get twice that, because the cluster may only be slow.
+     * Returns the timeout of the next attempt. A write with an idempotency key gives up on a silent node after {@code share}, a fraction
+     * of the request timeout. Retries after an unknown outcome get twice that, because the cluster may only be slow. A write without a
+     * key gets all the remaining time.
      */
     Duration timeLimit(Duration share, Duration remaining) {
         Duration limit = doubt == null ? share : share.multipliedBy(2);
@@ -85,7 +86,10 @@ final class WriteAttempts {
         }
     }
 
-    /** Whether this rejection can only come from applying the replicated log. It then holds for all attempts with the key. */
+    /**
+     * Whether this rejection can only come from applying the replicated log. The registry stores such a rejection with the idempotency
+     * key, so it is the result of all attempts with that key.
+     */
     private static boolean isStored(Error error) {
         return switch (error.getReason()) {
             case REASON_NOT_FOUND,

@@ -6,18 +6,19 @@
  *
  * <h2>Retries of direct writes</h2>
  *
- * <p>{@code AutomaticKeys} takes the position of a key (an epoch and a revision) from the responses to earlier writes,
- * and the feature level from a status. {@code WriteAttempts} remembers whether an attempt may have been executed. If
- * so, NOT_RETAINED becomes UNKNOWN_OUTCOME; otherwise {@code DirectWrites} begins again with a new key.
+ * <p>{@code AutomaticKeys} creates idempotency keys. It takes the position that a key contains (an epoch and a revision) from the
+ * responses to earlier writes, and the feature level from a node's status. {@code WriteAttempts} remembers whether an attempt may have
+ * been executed. That matters when the registry refuses a key as too old, with NOT_RETAINED. If an attempt may have been executed, the
+ * write fails with UNKNOWN_OUTCOME; otherwise {@code DirectWrites} begins again with a new key.
  *
  * <h2>A client follows only a proven successor</h2>
  *
- * <p>After a disaster some endpoints stay dead, and one that answers may be an empty cluster, the old site or another
- * installation. The proof is in the {@code RESTORED} events, which all releases write ({@code HomeCluster}). Revisit
- * when clients have to follow restores whose events have left the backup.
+ * <p>After a disaster some endpoints stay dead, and one that answers may be an empty cluster, the old site or another installation. So
+ * {@code HomeCluster} requires proof that a cluster is the successor of the client's cluster. The proof is in the {@code RESTORED}
+ * events, which all releases write. Revisit this design if clients have to follow restores whose events are no longer in the backup.
  *
- * <p>Rejected: any higher epoch (another installation may have one); a majority of the endpoints (a lost site is half
- * of them); a field in the state (needs a feature level, which a backup may not have).
+ * <p>Rejected alternatives: following any higher epoch (another installation may have one); following a majority of the endpoints (a lost
+ * site is half of them); recording the ancestors in the replicated state (needs a feature level, which a backup may not have).
  */
 @NullMarked
 package dev.muster.client.internal.connection;

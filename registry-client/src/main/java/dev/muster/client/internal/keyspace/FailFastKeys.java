@@ -8,7 +8,10 @@ import dev.muster.client.internal.keyspace.PrefetchedKeys.Wait;
 import java.time.Duration;
 import java.util.Objects;
 
-/** The view of {@link Keyspace#failFast}. The other holders of the keyspace keep their full timeout. Thread-safe. */
+/**
+ * The keyspace that {@link Keyspace#failFast} returns: it fails at once if no number is left during a long outage. Callers that use the
+ * underlying keyspace directly still wait for their full timeout. Thread-safe.
+ */
 final class FailFastKeys implements Keyspace {
     private final PrefetchedKeys keys;
     private final Wait usual;

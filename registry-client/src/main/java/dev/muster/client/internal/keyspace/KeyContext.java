@@ -8,7 +8,10 @@ import dev.muster.client.internal.session.ClientSession;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/** What all keyspaces of a client share. The suppliers return the parts since the last restart of the loop. */
+/**
+ * The components that all keyspaces of a client share. The session and the connections come from suppliers, because a restart of the
+ * event loop replaces them.
+ */
 record KeyContext(
         RestartingLoop loop,
         BlockingCalls blocking,

@@ -59,8 +59,8 @@ final class KeySetRequests {
     }
 
     /**
-     * Requests a set outside the session, without an idempotency key: a second execution only leaves a gap in the numbers, while a
-     * key would replay a refusal.
+     * Requests a set outside the session. The request has no idempotency key: executing it twice only leaves a gap in the numbers,
+     * whereas a retry with such a key would get a stored refusal again.
      */
     CompletableFuture<NextKeySetResponse> outsideSession(NextKeySetRequest request) {
         return guarded(
@@ -131,8 +131,9 @@ final class KeySetRequests {
     }
 
     /**
-     * Sends a request, and checks its answer with the {@link RepeatGuard}. While the guard refuses, the client only reads the
-     * keyspace's state: further sets would raise the high-water mark until it looks safe.
+     * Sends a request, and checks its answer with the {@link RepeatGuard}. While the guard refuses sets as possible duplicates, the
+     * client requests none, and only reads the keyspace's state. Further requests would raise the keyspace's high-water mark until it
+     * wrongly looks safe.
      */
     private CompletableFuture<NextKeySetResponse> guarded(
             String name, Supplier<CompletableFuture<NextKeySetResponse>> request) {

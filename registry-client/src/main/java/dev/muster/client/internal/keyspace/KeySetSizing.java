@@ -27,7 +27,7 @@ final class KeySetSizing {
         }
     }
 
-    /** Reduces the size because the keyspace has fewer numbers left. */
+    /** Halves the size, after the registry has refused a set because the keyspace has too few numbers left. */
     void halve() {
         size = Math.max(1, size / 2);
     }

@@ -21,9 +21,10 @@ import org.slf4j.LoggerFactory;
  * Keeps a {@link KeyStock} filled, with one request at a time, in one of two ways.
  *
  * <ul>
- *   <li>Without a reserve, the session holds up to two sets of the {@link KeySetSizing}. They are dropped with the
- *       session, before a set of the next one arrives.
- *   <li>A reserve follows the {@link ReserveSizing} and needs no session. Without a rate, it is dropped with its epoch.
+ *   <li>Without a reserve, the stock has up to two sets that belong to the session, sized by {@link KeySetSizing}. They are dropped when
+ *       the session ends, before a set of the next session arrives.
+ *   <li>A reserve is sized by {@link ReserveSizing} and needs no session. If the keyspace has no rate, the reserve is dropped when the
+ *       client sees another epoch.
  * </ul>
  *
  * <p>Only callers that take numbers cause requests, unless the stock is {@linkplain #keepFilled kept filled}. Confined to the event loop, except for {@link #nextChange} and
@@ -54,7 +55,10 @@ final class KeySupply {
 
     private boolean hasRate;
     private boolean isKeptFilled;
-    /** Whether the range of the keyspace has to be read for {@link #keepFilled}. */
+    /**
+     * Whether the keyspace's remaining range still has to be read. {@link #keepFilled} needs it to choose the initial size of the
+     * reserve.
+     */
     private boolean lacksRange;
 
     private boolean fetching;
@@ -84,8 +88,8 @@ final class KeySupply {
     }
 
     /**
-     * Keeps the stock filled without waiting for a caller: now, and after each outage. Also raises the initial size to that for a
-     * server.
+     * Keeps the stock filled without waiting for a caller: now, and after each outage. Also raises the initial size of the reserve, so
+     * that an idle server has numbers when an outage begins.
      */
     void keepFilled() {
         if (!isKeptFilled) {
@@ -108,8 +112,8 @@ final class KeySupply {
     }
 
     /**
-     * Called when the leader has acknowledged a keep-alive. Refills a stock that is kept filled, unless the keyspace has refused
-     * numbers: it is then asked again only for a caller.
+     * Called when the leader has acknowledged a keep-alive. Refills a stock that is kept filled, unless the registry has refused the last
+     * request for numbers. After a refusal, only a caller that needs a number causes another request.
      */
     void keepAliveAcknowledged() {
         Throwable failure = lastFailure;

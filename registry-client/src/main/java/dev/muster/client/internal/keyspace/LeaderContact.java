@@ -31,8 +31,8 @@ final class LeaderContact implements SessionListener, Resumable {
     }
 
     /**
-     * Opens the session and starts measuring. The session's keep-alives are needed, because nothing else would end the wait after a
-     * failed request.
+     * Opens the session, and starts measuring how long the client waits for a leader. The session is needed for its keep-alives: after a
+     * failed request, nothing else would show that a leader answers again.
      */
     void watch() {
         if (!watches) {

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A keyspace whose numbers come from a {@link KeyStock}, which a {@link KeySupply} fills.
  *
- * <p><b>Fast path.</b> Taking a number needs one atomic increment on the current set. A number of a session is then
- * returned only if that session certainly still exists. A number of a reserve needs no clock: it only makes sure that
- * the reserve is reviewed soon.
+ * <p><b>Fast path.</b> Taking a number needs one atomic increment on the current set. A number of a session is then returned only if that
+ * session certainly still exists. Taking a number from a reserve does not read the clock. It only schedules a check of whether the
+ * reserve needs a refill.
  *
  * <p><b>Slow path.</b> If no number is available, the caller gets the future for the next state change, checks once
  * more, and waits for that future. State changes are: a set arrived, a keep-alive was acknowledged, the session was
@@ -212,7 +212,7 @@ public final class PrefetchedKeys implements Keyspace, SessionListener, Resumabl
                 .first();
     }
 
-    /** Returns the nanoseconds after which an outage ends this wait. */
+    /** Returns how many more nanoseconds this caller may wait without an answer from a leader; unlimited unless the wait fails fast. */
     private long patience(Wait wait) {
         return wait.failsFast()
                 ? context.timeout().minus(context.contact().silence()).toNanos()

@@ -23,7 +23,7 @@ final class RepeatGuard {
     private @Nullable Key highestOfOtherEpochs;
 
     private long refusedEpoch;
-    /** The high-water mark that the refused sets have left; null unless the guard refuses. */
+    /** The keyspace's high-water mark (its next number) after the sets that this guard has refused; null while the guard accepts sets. */
     private @Nullable Key refusedMark;
 
     /** Returns whether the set may be used. If not, the guard refuses until {@link #check} succeeds. */

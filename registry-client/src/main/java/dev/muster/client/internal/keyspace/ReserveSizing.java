@@ -23,7 +23,10 @@ final class ReserveSizing {
     private static final int MAX_TIMES_USED = 10;
     /** The initial reserve of a server, so that it has numbers even if it is idle when an outage begins. */
     private static final int SERVER_SIZE = 1_000;
-    /** The number of process starts for which a keyspace has to last. Each start wastes the initial size. */
+    /**
+     * The number of process starts for which the remaining numbers of a keyspace have to last. This limits the initial size of the
+     * reserve, because each start can waste that many numbers.
+     */
     private static final int SERVER_STARTS = 100_000;
 
     private static final double REFILL_BELOW = 0.9;
@@ -49,7 +52,10 @@ final class ReserveSizing {
         initialSize = reserveNanos == 0 ? 1 : KeySetSizing.MIN_SIZE;
     }
 
-    /** Raises the initial size as far as the remaining numbers allow, unless the user has shortened the reserve. */
+    /**
+     * Raises the initial size of the reserve towards {@link #SERVER_SIZE}, as far as the keyspace's remaining numbers allow. Does nothing
+     * if the application has asked for a shorter reserve than the default.
+     */
     void sizeForServer(BigInteger remaining) {
         if (reserveNanos >= DEFAULT_RESERVE.toNanos()) {
             BigInteger affordable = remaining.divide(BigInteger.valueOf(SERVER_STARTS));
@@ -58,7 +64,10 @@ final class ReserveSizing {
         }
     }
 
-    /** Records the level. Time without stock does not count, because nobody could take a number then. */
+    /**
+     * Updates the measured consumption from the current counts of the stock. Time with an empty stock does not count, because nobody
+     * could take a number then.
+     */
     void measure(KeyStock.Level next, long nowNanos) {
         takenInWindow += (double) (next.taken() - level.taken());
         if (level.remaining() > 0) {
@@ -72,7 +81,7 @@ final class ReserveSizing {
         measuredNanos = nowNanos;
     }
 
-    /** Returns how many numbers to ask for at the last measurement; 0 for no request. */
+    /** Returns how many numbers to request, based on the last measurement; 0 if no request is needed now. */
     int wanted() {
         double use = takenInWindow * reserveNanos / Math.max(MIN_WINDOW_NANOS, windowNanos);
         double limit = isDefault ? (double) MAX_TIMES_USED * level.taken() : Double.POSITIVE_INFINITY;
@@ -83,7 +92,10 @@ final class ReserveSizing {
         return pauses || isFull ? 0 : (int) Math.min(MAX_SIZE, target - stock);
     }
 
-    /** Pauses the refills because the registry gave less than was wanted, at most until half of the stock is used. */
+    /**
+     * Records that the registry issued fewer numbers than requested. Refills then pause for {@link #SCARCITY_PAUSE}, or until half of the
+     * stock is used if that is sooner.
+     */
     void gotLess() {
         scarceNanos = measuredNanos;
         stockWhenScarce = level.remaining();

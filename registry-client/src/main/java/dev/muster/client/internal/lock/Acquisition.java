@@ -55,7 +55,7 @@ final class Acquisition implements Resumable {
         return result;
     }
 
-    /** Completes when the call has a result, and has left nothing else in the registry. */
+    /** Completes when the call has a result, and has released everything in the registry that was not handed to the caller. */
     CompletableFuture<Void> ended() {
         return ended;
     }

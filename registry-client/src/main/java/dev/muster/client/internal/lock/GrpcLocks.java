@@ -28,7 +28,10 @@ import java.util.function.Supplier;
 
 /** The locks and elections of a client. Thread-safe, except for the methods that the event loop calls. */
 public final class GrpcLocks implements HomeCluster.Listener {
-    /** The extra time for the last answer after the wait has ended. It is long enough for an election. */
+    /**
+     * The extra time for the registry's last answer after the wait for a lock has ended. It is long enough for the nodes to elect a new
+     * leader.
+     */
     private static final Duration LAST_ANSWER = Duration.ofSeconds(3);
 
     private final LockContext client;

@@ -26,8 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Acquires a lock again and again, and tells a candidate when it has it and when it has lost it. Each call of the candidate has a
- * thread of its own. The public methods are thread-safe, the rest is confined to the event loop.
+ * Takes part in an election by acquiring its lock again and again, and tells the {@link Candidate} when the lock is acquired and when it
+ * is lost. Each callback of the candidate runs on a thread of its own. The public methods are thread-safe, the rest is confined to the
+ * event loop.
  */
 public final class LockElection implements Election, Resumable {
     private static final Logger LOG = LoggerFactory.getLogger(LockElection.class);
@@ -100,7 +101,7 @@ public final class LockElection implements Election, Resumable {
         return end(Term::resign);
     }
 
-    /** Whether this election releases this lock. */
+    /** Whether this is the lock of the current term of leadership, which the election releases itself. */
     boolean uses(HeldLock lock) {
         Term current = term;
         return current != null && current.lock == lock;
@@ -255,7 +256,7 @@ public final class LockElection implements Election, Resumable {
             }
         }
 
-        /** Ends the term without a call of the candidate, unless that call is due already. Thread-safe. */
+        /** Ends the term without calling {@link Candidate#onLost}, unless that call is due already. Thread-safe. */
         void endSilently() {
             phase.compareAndSet(Phase.ELECTED, Phase.OVER);
             phase.compareAndSet(Phase.LEADING, Phase.OVER);

@@ -12,7 +12,10 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Creates the attempts of both protocols, and remembers for a while that the cluster has only the older one. Confined to the event loop. */
+/**
+ * Creates attempts to acquire a lock, with the lock service or with the legacy protocol. If the cluster lacks the lock service, this
+ * class remembers that for a while. Confined to the event loop.
+ */
 final class LockProtocolSelector {
     static final Duration MEMORY = Duration.ofSeconds(10);
 
@@ -32,7 +35,7 @@ final class LockProtocolSelector {
         return client.loop().nanoTime() - legacyUntil >= 0;
     }
 
-    /** Records that a node has refused a call of the service as unsupported. */
+    /** Records that a node has refused a call of the lock service as unsupported. */
     void serviceMissing() {
         legacyUntil = client.loop().nanoTime() + MEMORY.toNanos();
     }

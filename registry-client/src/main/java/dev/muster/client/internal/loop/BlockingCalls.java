@@ -85,8 +85,8 @@ public final class BlockingCalls {
     }
 
     /**
-     * Cancels the operation and throws. If it has just ended, its outcome counts instead: the value may be a lock or a
-     * registration, which nobody else could close.
+     * Cancels the operation and throws {@code reason}. If the operation has just completed, returns its value or throws its failure
+     * instead. The value must not be dropped, because it may be a lock or a registration that nobody else could close.
      */
     private static <T> T giveUp(CompletableFuture<T> future, MusterException reason) {
         if (future.cancel(false)) {
@@ -146,7 +146,8 @@ public final class BlockingCalls {
             try {
                 return future.get(limit.toNanos(), TimeUnit.NANOSECONDS);
             } catch (TimeoutException e) {
-                // The operations' own timeouts use the clock of the event loop, which tests control.
+                // Time out only if the event loop's clock has also passed the deadline. The operations' own timeouts
+                // use that clock, and tests control it.
                 if (deadline - loop.nanoTime() <= 0) {
                     throw e;
                 }

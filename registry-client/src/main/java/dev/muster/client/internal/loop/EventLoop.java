@@ -50,8 +50,9 @@ public interface EventLoop {
     }
 
     /**
-     * Calls the listener with the value or the original failure when the future completes, on the thread that completes it. A future
-     * would hide an {@link Error} of an earlier stage, and any exception of the listener. Both go to {@link #fail} instead.
+     * Calls the listener with the value or the original failure when the future completes, on the thread that completes it. An
+     * {@link Error} of an earlier stage, and any exception of the listener, go to {@link #fail}; a plain {@code whenComplete} would hide
+     * them in a future.
      */
     default <T> void whenDone(
             CompletableFuture<T> future, BiConsumer<? super @Nullable T, ? super @Nullable Throwable> listener) {
@@ -96,7 +97,10 @@ public interface EventLoop {
 
     /** Replaces the state of a loop after a failure. No method throws. */
     interface Supervisor {
-        /** See {@link EventLoop#fail}. Does not allocate memory. */
+        /**
+         * Handles an unexpected failure that may have left the loop's state inconsistent; see {@link EventLoop#fail}. Does not allocate
+         * memory.
+         */
         void fail(Throwable failure);
 
         /** Returns the last failure; null before the first one. */

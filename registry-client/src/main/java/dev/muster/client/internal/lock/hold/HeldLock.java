@@ -37,7 +37,7 @@ public final class HeldLock implements MusterLock, Resumable {
     /** Renewals in one ttl. */
     private static final int RENEWALS = 6;
 
-    /** The pause before a renewal or a change of the end is repeated. */
+    /** The pause before a renewal or a change of the expiry time is retried. */
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private final String name;
@@ -86,17 +86,22 @@ public final class HeldLock implements MusterLock, Resumable {
         this.heldUntil = heldUntil(hold.grantedUntil(), ttl);
     }
 
-    /** Returns whether a lock with this new hold would count as held. */
+    /** Returns whether a newly granted lock would still count as held at {@code now}. It does not if the grant arrived too late. */
     public static boolean isUsable(Hold hold, Duration ttl, long now) {
         return heldUntil(hold.grantedUntil(), ttl) - now > 0;
     }
 
-    /** Returns until when a lock counts as held that nobody else gets before {@code safeUntil}. */
+    /**
+     * Returns the time until which this process counts a lock as held: a third of the ttl before {@code safeUntil}, the earliest time at
+     * which another process can get the lock.
+     */
     public static long heldUntil(long safeUntil, Duration ttl) {
         return safeUntil - ttl.toNanos() / 3;
     }
 
-    /** Begins to renew the lock. The first renewal is due before the lock can be lost, and sets the timer for that. */
+    /**
+     * Begins to renew the lock. No expiry timer is needed yet: the first renewal is due before the lock can expire, and sets that timer.
+     */
     public void start() {
         renewAfter(hold.grantedUntil() - ttl.toNanos());
         hold.follow(this);
@@ -196,7 +201,7 @@ public final class HeldLock implements MusterLock, Resumable {
         client.blocking().await(keepForAsync(time));
     }
 
-    /** Asynchronous form of {@link #keepFor}. An interrupt of that method cancels the result. */
+    /** Asynchronous form of {@link #keepFor}. If a thread is interrupted in {@code keepFor}, the returned future is cancelled. */
     public CompletableFuture<?> keepForAsync(Duration time) {
         if (time.isZero() || time.isNegative()) {
             throw new IllegalArgumentException("time: " + time + " (expected: more than 0)");
@@ -312,8 +317,9 @@ public final class HeldLock implements MusterLock, Resumable {
             release();
         } else {
             abandon("no node has renewed it in time");
-            // Release it once the holder has had its third of the ttl. A change of the expiry time with an unknown
-            // outcome may have extended it by much more.
+            // Release the lock in the registry after the third of the ttl that the holder has to finish its work.
+            // Without a release it could stay blocked much longer, if a change of its expiry time had an unknown
+            // outcome.
             loop.scheduleAcrossRestarts(ttl.dividedBy(3), () -> {
                 var unused = hold.release();
             });
@@ -337,7 +343,10 @@ public final class HeldLock implements MusterLock, Resumable {
         awaitClose();
     }
 
-    /** Leaves the release of a lost lock to {@link #close}, for as long as nobody else could get the lock. */
+    /**
+     * Stops renewing a lost lock, and waits for {@link #close} to release it. The client stops tracking the lock at the time from which
+     * another process could get it anyway.
+     */
     private void awaitClose() {
         stop();
         hold.takenAway();

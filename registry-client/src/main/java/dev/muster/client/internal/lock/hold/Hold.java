@@ -5,11 +5,12 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The side of a {@link HeldLock} that talks to the registry. All times are those of the loop's clock. An operation fails with
- * {@code LEASE_UNKNOWN} if the lock is lost. Confined to the event loop, except for {@link #token}.
+ * The protocol-specific part of a {@link HeldLock}: it sends the requests that renew, keep and release the lock. All times are those of
+ * the loop's clock. An operation fails with {@code LEASE_UNKNOWN} if the lock is lost. Confined to the event loop, except for
+ * {@link #token}.
  */
 public interface Hold {
-    /** Why a lock is lost when a successor of its cluster answers. */
+    /** The message for a lock that is lost because its cluster was replaced by a restored one. */
     String RESTORED = "the registry was restored from a backup";
 
     /** The bound on clock drift: the clocks of two hosts differ by less than the measured time divided by this number. */
@@ -37,16 +38,16 @@ public interface Hold {
     /** Extends the lock by its ttl. */
     CompletableFuture<Renewal> renew(long deadline);
 
-    /** Confirms that a kept lock was not taken away. */
+    /** Confirms that a lock that is held for a fixed time, and thus not renewed, was not taken away. */
     CompletableFuture<?> confirm(long deadline);
 
     /**
-     * Makes the lock end at {@code end}, or after {@link #LONGEST_TIME}. The result is the time before which nobody else gets it. After
-     * a failure the old end or the new one may apply. One call at a time.
+     * Sets the lock to expire at {@code end}, but at most {@link #LONGEST_TIME} from now. The result is the time before which no other
+     * process gets the lock. After a failure, the old or the new expiry time may apply. Calls must not overlap.
      */
     CompletableFuture<Long> keep(long end, long deadline);
 
-    /** Ends the hold for good, as {@link LockContext#release} describes. A further call returns the same result. */
+    /** Releases the lock for good, with the retries of {@link LockContext#release}. A further call returns the same result. */
     CompletableFuture<Void> release();
 
     /** Starts watching for a loss that no operation reports, and tells the lock of it. */

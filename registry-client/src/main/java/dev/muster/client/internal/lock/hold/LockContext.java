@@ -17,7 +17,7 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** What locks need of their client. {@code connections} returns those since the last restart of the loop. */
+/** The components of a client that its locks use. {@code connections} is a supplier, because a restart of the event loop replaces them. */
 public record LockContext(
         RestartingLoop loop,
         Supplier<Connections> connections,
@@ -51,15 +51,16 @@ public record LockContext(
     }
 
     /**
-     * Releases a lock by a hedged call with the given deadline. Completes when the registry has answered, or the request timeout has passed.
-     * Without an answer the hedged call is repeated while that is {@code useful}.
+     * Releases a lock. {@code hedged} sends the release as a hedged call, and gets the deadline of that call as its argument. The result
+     * completes when the registry has answered, or the request timeout has passed. Without an answer, the call is retried in the
+     * background as long as {@code useful} returns true.
      */
     public CompletableFuture<Void> release(
             String lock, LongFunction<CompletableFuture<?>> hedged, BooleanSupplier useful) {
         return new Release(loop, requestTimeout, lock, hedged, useful).start();
     }
 
-    /** The failure of an operation of a {@link Hold} that has ended. */
+    /** Returns the exception with which an operation of a {@link Hold} fails if the lock is lost. */
     public static MusterException lost(String why) {
         return new MusterException(Reason.LEASE_UNKNOWN, Fate.NOT_APPLIED, why);
     }

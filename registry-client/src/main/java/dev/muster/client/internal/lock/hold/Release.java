@@ -13,7 +13,10 @@ import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Releases a lock, as {@link LockContext#release} describes. It continues after a restart of the client. Confined to the event loop. */
+/**
+ * Sends the request that releases a lock, and retries it while the registry does not answer and the release is still useful; see
+ * {@link LockContext#release}. It continues after a restart of the client. Confined to the event loop.
+ */
 final class Release implements Resumable {
     private static final Logger LOG = LoggerFactory.getLogger(Release.class);
     private static final Duration PAUSE = Duration.ofSeconds(1);

@@ -12,8 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock with a lease of its own. The registry releases the lock one ttl after it has received the last renewal. To keep the lock,
- * this class moves it to a lease that nobody renews. A view tells when it is taken away. Confined to the event loop.
+ * A lock of the legacy protocol, which is a registration under a lease of its own. The registry releases the lock one ttl after it has
+ * received the last renewal. To keep the lock for a fixed time, this class moves the registration to a lease that nobody renews. A view
+ * of the lock's service shows when the lock is taken away. Confined to the event loop.
  */
 final class LeasedHold implements Hold {
     private static final Duration LONGEST_LEASE = LONGEST_TIME.minus(LONGEST_TIME.dividedBy(CLOCK_DRIFT));
@@ -76,8 +77,8 @@ final class LeasedHold implements Hold {
     }
 
     /**
-     * Releases the leases at once. They do not delay the next holder, and a move to another lease may have registered the instance
-     * again.
+     * Revokes the leases at once, without waiting for the application to close the lock. Keeping them would not delay the next holder,
+     * and a concurrent move to another lease may have registered the lock's instance again.
      */
     @Override
     public void takenAway() {

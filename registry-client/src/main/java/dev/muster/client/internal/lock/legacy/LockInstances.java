@@ -6,7 +6,10 @@ import dev.muster.client.InstanceKey;
 import dev.muster.client.ServiceInstance;
 import java.util.List;
 
-/** The lock {@code jobs} is the instance {@code holder} of the service {@code jobs} in the namespace {@code locks}. Stateless. */
+/**
+ * Defines how the legacy protocol represents a lock as a registered instance. For example, the lock {@code jobs} is the instance
+ * {@code holder} of the service {@code jobs} in the namespace {@code locks}. Stateless.
+ */
 public final class LockInstances {
     public static final String NAMESPACE = "locks";
     public static final String HOLDER = "holder";

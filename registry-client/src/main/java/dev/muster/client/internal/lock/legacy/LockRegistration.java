@@ -44,7 +44,10 @@ final class LockRegistration {
     private final LockContext client;
     private final EventLoop loop;
 
-    /** The leases under which the registration may be, the newest one last. */
+    /**
+     * The leases to which the registration may be attached, the newest one last. There are several during a move to a new lease, and
+     * after a failed move.
+     */
     private final List<Long> leases = new ArrayList<>();
 
     private long longestTtlNanos;
@@ -99,14 +102,17 @@ final class LockRegistration {
         return epoch;
     }
 
-    /** Whether this instance is the registration of this object. */
+    /** Whether the listed instance is the registration that this object has made. */
     boolean isThis(ServiceInstance current) {
         // Also compare the create revision: a move re-creates a registration that was removed, with a later revision.
         return current.listing().incarnation() == incarnation
                 && current.listing().createRevision() == incarnation;
     }
 
-    /** Acquires the lock. Fails with {@code CONFLICT} if the registry gives it to nobody, or has given it to another process. */
+    /**
+     * Acquires the lock. Fails with {@code CONFLICT} if another process holds it, or if the registry grants it to nobody at the moment,
+     * as after a restore.
+     */
     CompletableFuture<?> register(long deadline) {
         CompletableFuture<Long> registered = client.calls()
                 .hedge(
@@ -184,8 +190,8 @@ final class LockRegistration {
     }
 
     /**
-     * Waits for the requests of earlier moves, for at most half of the remaining time. A delayed one would move the registration
-     * back to a lease that the next move revokes.
+     * Waits until the requests of earlier moves to another lease have ended, for at most half of the remaining time. A delayed request
+     * could otherwise move the registration back to a lease that the next move revokes.
      */
     private CompletableFuture<?> afterEarlierMoves(long deadline) {
         CompletableFuture<Void> ready = new CompletableFuture<>();
@@ -208,8 +214,8 @@ final class LockRegistration {
     }
 
     /**
-     * Moves the registration to the lease, and revokes the earlier leases. The registry cannot make a move conditional on the
-     * registration, so that is checked before and afterwards.
+     * Moves the registration to the lease, and revokes the earlier leases. The registry cannot make the move conditional on the
+     * registration still existing, so a lookup checks that before and afterwards.
      */
     private CompletableFuture<Void> moveAt(Node node, long lease, List<Long> earlier) {
         RegisterRequest request = registration(lease).setSupersedes(incarnation).build();

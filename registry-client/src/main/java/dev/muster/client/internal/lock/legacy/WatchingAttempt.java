@@ -20,16 +20,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Waits for a lock: whoever registers its {@linkplain LockInstances instance} while that is absent holds it. Confined to the event loop.
  *
- * <p>A waiting client follows the instance. When it disappears, the client tries after a random delay that grows with the number
- * of watches, so that few of many waiting clients try before they see the next holder.
+ * <p>A waiting client watches the instance through a view. When the instance disappears, the client tries to register it after a random
+ * delay that grows with the number of watches. So if many clients wait, only a few of them try before they see the next holder.
  *
- * <p>The view is only a hint when to try. A try asks the leader, and there is one at the beginning, one at the end of the wait,
- * and one each second while the view is old.
+ * <p>The view is only a hint when to try. Each try asks the leader. Whatever the view shows, the client tries at the beginning and at the
+ * end of the wait, and once a second while the view is stale.
  *
  * <p>Each try has a new lease. If the try fails or comes too late, its lease is revoked: it then cannot hold the lock later.
  */
 public final class WatchingAttempt implements Attempt {
-    /** A node that works confirms a view every 3 s. */
+    /** The age from which a view counts as stale. A working node confirms a view every 3 s. */
     static final Duration MAX_VIEW_AGE = Duration.ofSeconds(4);
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
@@ -42,7 +42,7 @@ public final class WatchingAttempt implements Attempt {
 
     private static final Duration MAX_DELAY = Duration.ofSeconds(10);
 
-    /** After a lost race the view shows the new holder within this time. */
+    /** The pause after another process has won the lock. It gives the view time to show the new holder. */
     private static final Duration VIEW_DELAY = Duration.ofMillis(20);
 
     private final AcquireParameters parameters;

@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  * A lock that the service {@code Locks} has granted. Each operation is one call, and hedged across the nodes. Confined to the event
  * loop.
  *
- * <p>The handle has no effect in another cluster. But that cluster refuses it with the same error as the lock's own cluster gives
- * for a lost lock, so after a refusal the node is asked for its epoch.
+ * <p>Requests identify the grant by a handle, which has no effect in another cluster. But another cluster refuses the handle with the
+ * same error that the lock's own cluster gives for a lost lock. To tell the two cases apart, the client asks the node for its epoch after
+ * a refusal.
  */
 final class GrantedHold implements Hold {
     /** The maximum interval between renewals. It is short because only a renewal tells the holder that its lock was taken away. */
@@ -44,7 +45,7 @@ final class GrantedHold implements Hold {
 
     private int keepSequence;
 
-    /** The longest time that a request may have given the lock. */
+    /** The longest duration for which any request may have extended the lock. Retrying a release is useless after that time. */
     private long longestNanos;
 
     private boolean clusterGone;
@@ -155,7 +156,10 @@ final class GrantedHold implements Hold {
                 });
     }
 
-    /** Throws {@code WRONG_CLUSTER} if another node may answer for the cluster of the lock, and {@code LEASE_UNKNOWN} if none will. */
+    /**
+     * Checks that an answer comes from the cluster that granted the lock. If it does not, throws {@code WRONG_CLUSTER} while another node
+     * may still belong to that cluster, and {@code LEASE_UNKNOWN} if that cluster is gone.
+     */
     private void checkEpoch(Node node, Header answer) {
         Header own = grant.getHeader();
         boolean admitted = client.leader().admits(node, answer);

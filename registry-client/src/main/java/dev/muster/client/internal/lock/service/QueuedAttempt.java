@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Waits for a lock in the queue of the leader. Confined to the event loop.
  *
- * <p>A call that waits for the lock looks the same as a call to a node that hangs. So the wait is divided into rounds, at whose end
- * a node has to answer. Each round is a hedged call, and all its calls name the same contender, which keeps its place between them.
+ * <p>A call that waits for the lock looks the same as a call to a node that hangs. So the wait is divided into rounds, at whose end a
+ * node has to answer. Each round is a hedged call, and all calls send the same contender id, so that the waiter keeps its place in the
+ * queue between them.
  */
 public final class QueuedAttempt implements Attempt {
     /** The length of a round at a node that has not answered recently. */
@@ -112,8 +113,8 @@ public final class QueuedAttempt implements Attempt {
     }
 
     /**
-     * Returns the length of the next round, about a third of the ttl. If a node hangs after the lock was granted, the next round
-     * then still finds a third of the ttl that the holder can use.
+     * Returns the length of the next round, about a third of the ttl. If a node hangs after the lock was granted, the client learns of
+     * the grant only in the next round. With this length, the holder can then still use a third of the ttl.
      */
     private long roundNanos() {
         return client.leader().hasJustAnswered()
@@ -158,8 +159,8 @@ public final class QueuedAttempt implements Attempt {
     }
 
     private void granted(Grant grant) {
-        // If other calls are open, release by contender and not by handle. That also stops a delayed copy of the
-        // request.
+        // If other calls may still acquire the lock, the later release names the contender id and not the handle of
+        // this grant. That also stops a delayed copy of the acquire request.
         ReleaseLockRequest release = openCalls > 1 ? release() : release(grant.answer());
         Hold hold = new GrantedHold(parameters, grant.answer(), grant.safeUntil(), release, client);
         if (HeldLock.isUsable(hold, parameters.ttl(), loop.nanoTime())) {
