@@ -124,7 +124,7 @@ public final class MusterNameResolverProvider extends NameResolverProvider {
         }
     }
 
-    /** Creates a provider that asks for the client when a channel needs it, and must always get the same one. */
+    /** Creates a provider that calls the supplier when a channel needs the client. The supplier must always return the same client. */
     public MusterNameResolverProvider(Supplier<MusterClient> client) {
         this(SCHEME, Objects.requireNonNull(client, "client"), PRIORITY_IF_REGISTERED, InetAddress::getAllByName);
     }
@@ -152,7 +152,10 @@ public final class MusterNameResolverProvider extends NameResolverProvider {
         this.selectors = selectors;
     }
 
-    /** Returns a copy for which a target without {@code selector=} has the selector that this function returns for its service. */
+    /**
+     * Returns a copy of this provider with default selectors. For a target without {@code selector=}, the copy calls this function
+     * with the name of the service, and uses the selector that it returns.
+     */
     public MusterNameResolverProvider withSelectors(Function<String, InstanceSelector> byService) {
         return new MusterNameResolverProvider(
                 scheme, client, priority, lookup, Objects.requireNonNull(byService, "byService"));

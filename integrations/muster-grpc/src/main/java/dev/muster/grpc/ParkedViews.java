@@ -8,8 +8,9 @@ import java.util.Iterator;
 import java.util.Optional;
 
 /**
- * Open views that no channel uses at the moment. gRPC ends the name resolver of a channel that has no calls, and starts a new one
- * with the next call. The new one finds the current list here, also while no node of the registry is reachable. Thread-safe.
+ * Keeps the service views (live instance lists) of idle channels open for reuse. gRPC shuts down the name resolver of a channel that
+ * has no calls, and starts a new resolver with the next call. The new resolver takes its view from here, so it has a list even while
+ * no node of the registry is reachable. Thread-safe.
  */
 final class ParkedViews {
     static final int MAX_VIEWS = 100;

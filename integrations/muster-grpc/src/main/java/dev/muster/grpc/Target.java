@@ -86,7 +86,7 @@ record Target(
                 + " with ?endpoint=NAME&zone=NAME&selector=CONDITIONS&authority=host if needed)");
     }
 
-    /** Returns the serving instances of all zones that have a weight and the endpoint. */
+    /** Returns the serving instances, in any zone, that have a positive weight and the endpoint that this target asks for. */
     Stream<Destination> destinations(ServiceSnapshot list) {
         return list.serving().stream()
                 .filter(instance -> instance.weight() > 0)

@@ -18,15 +18,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The load balancing policy {@code muster_weighted}: round robin with the weights of the registry. While no instance of the list is
- * connected, it also connects to the instances of the fallback, and calls those. Confined to the synchronization context of the channel.
+ * The load balancing policy {@code muster_weighted}: round robin with the weights of the registry. The resolved addresses are the
+ * preferred instances. While none of them is connected, the policy falls back to the instances of the other zones: it connects to
+ * those too, and calls them. Confined to the synchronization context of the channel.
  */
 final class WeightedBalancer extends LoadBalancer {
     static final String POLICY = "muster_weighted";
 
     /**
-     * The same policy, which watches the health of instances even if the service config does not ask for that. The Spring Boot starter
-     * selects it, because it replaces the service config of the resolver and cannot add to that of the application.
+     * The name of a variant of the policy that watches the health of instances even if the service config does not ask for that. The
+     * Spring Boot starter selects this variant, because the starter uses the application's service config in place of the resolver's,
+     * and cannot add the health check to it.
      */
     private static final String POLICY_WITH_HEALTH = "muster_weighted_with_health";
 
@@ -36,13 +38,19 @@ final class WeightedBalancer extends LoadBalancer {
      */
     private static final long FALLBACK_AFTER_MILLIS = 1_000;
 
-    /** The instances of the other zones. They are an attribute, because the policies of gRPC would call all addresses of the list alike. */
+    /**
+     * The attribute with the instances of the other zones. They are kept out of the address list, because gRPC's own policies would
+     * call them like the instances of the preferred zone.
+     */
     private static final Attributes.Key<List<EquivalentAddressGroup>> FALLBACK =
             Attributes.Key.create("dev.muster.fallback");
 
     private static final Attributes.Key<Boolean> WITHDRAWN = Attributes.Key.create("dev.muster.withdrawn");
 
-    /** The attributes of a list without instances, after which the previous instances get no new calls. Calls wait for the next list or error. */
+    /**
+     * The attributes of an empty address list with which the resolver withdraws all instances. The previous instances get no new
+     * calls, and calls wait for the resolver's next list or error.
+     */
     static final Attributes WITHDRAWAL =
             Attributes.newBuilder().set(WITHDRAWN, true).build();
 
@@ -72,7 +80,7 @@ final class WeightedBalancer extends LoadBalancer {
         PROVIDERS.forEach(LoadBalancerRegistry.getDefaultRegistry()::register);
     }
 
-    /** Returns the attributes of a list with this fallback. */
+    /** Returns the attributes for an address list whose fallback is these instances of other zones. */
     static Attributes withFallback(List<EquivalentAddressGroup> others) {
         return Attributes.newBuilder().set(FALLBACK, others).build();
     }

@@ -19,7 +19,7 @@ final class WeightedPicker extends SubchannelPicker {
     private static final double GOLDEN_SECTION = (Math.sqrt(5) - 1) / 2;
 
     private final List<Share> shares;
-    /** The last point of each section. */
+    /** For each instance, the last point of its section of the circle on which calls are distributed. */
     private final long[] ends;
 
     private final long length;

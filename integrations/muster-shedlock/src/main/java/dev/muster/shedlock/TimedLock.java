@@ -10,7 +10,10 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
 
-/** A lock that is held for at most and at least the configured times, which begin with the creation of this object. */
+/**
+ * A ShedLock lock that is held for at least {@code lockAtLeastFor} and at most {@code lockAtMostFor}. Both times count from the
+ * creation of this object.
+ */
 final class TimedLock extends AbstractSimpleLock {
     private static final Duration SHORTEST = Duration.ofMillis(1);
 
@@ -22,12 +25,15 @@ final class TimedLock extends AbstractSimpleLock {
         this.lock = lock;
     }
 
-    /** Tells the registry the longest time. */
+    /** Tells the registry to release the lock after {@code lockAtMostFor}. */
     void start() {
         keepFor(lockConfiguration.getLockAtMostFor());
     }
 
-    /** A scheduler interrupts its threads when it stops. The lock still has to end before the process does. */
+    /**
+     * Ends the lock with the thread's interrupt flag cleared, and restores the flag afterwards. A scheduler interrupts its threads
+     * when it stops, and the request to the registry must still complete before the process exits.
+     */
     @Override
     protected void doUnlock() {
         boolean interrupted = Thread.interrupted();
@@ -52,7 +58,8 @@ final class TimedLock extends AbstractSimpleLock {
                 }
             }
         }
-        // A lock that was taken away waits for this, too.
+        // Also close a lock that an operator has revoked: the registry waits for this release before it grants the lock
+        // again.
         lock.close();
     }
 

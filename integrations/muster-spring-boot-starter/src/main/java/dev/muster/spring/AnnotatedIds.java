@@ -20,8 +20,9 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Finds each {@code @MusterId} in the classes that JPA or Spring Data map, because Hibernate ignores the annotation
- * beside anything but an id, and Spring Data never reads it. Creates no bean, and scans no class path.
+ * Reports each {@code @MusterId} that has no effect, by searching the classes that JPA or Spring Data map. Such a mistake would go
+ * unnoticed: Hibernate ignores the annotation on anything but an id, and Spring Data never reads it. Creates no bean, and scans no
+ * class path.
  */
 final class AnnotatedIds implements ApplicationListener<ApplicationStartedEvent> {
     private static final Logger LOG = LoggerFactory.getLogger(AnnotatedIds.class);

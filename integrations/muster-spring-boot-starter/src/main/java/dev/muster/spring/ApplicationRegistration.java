@@ -48,10 +48,10 @@ public final class ApplicationRegistration
     private volatile boolean running;
 
     /**
-     * Does not register the application yet.
+     * Creates the object without registering the application yet.
      *
      * @param publisher receives the {@link Registration} as an event each time when the registry has accepted it
-     * @param retryPause the time until an instance is announced again that the registry has refused
+     * @param retryPause how long to wait before trying again after the registry has refused the instance
      */
     ApplicationRegistration(
             MusterClient client,
@@ -139,7 +139,10 @@ public final class ApplicationRegistration
         }
     }
 
-    /** Sets the status that follows from the health of the application. Another status, set meanwhile, stays. */
+    /**
+     * Sets the status that follows from the health of the application. Does not overwrite a status that was set on the registration by
+     * other means in the meantime.
+     */
     synchronized void setHealth(InstanceStatus status) {
         InstanceStatus before = status();
         health = status;
@@ -193,7 +196,10 @@ public final class ApplicationRegistration
         return isLeftToKeeper ? "BY_KEEPER" : "UNREGISTERED";
     }
 
-    /** Returns whether the application is listed, as far as it knows. A keeper lists a process that is ready. */
+    /**
+     * Returns whether the application is listed in the registry, as far as it knows. If the registration is left to a keeper, a
+     * running and ready application counts as listed.
+     */
     boolean isListed() {
         return current()
                 .map(own -> own.state() == Registration.State.REGISTERED)
@@ -208,8 +214,8 @@ public final class ApplicationRegistration
     }
 
     /**
-     * Registers an application again whose context was stopped and is started again. Its readiness has not changed, so there
-     * is no event. At the first start, the event follows later.
+     * Registers the application again when a stopped context is restarted. Its readiness has not changed then, so no readiness event
+     * triggers the registration. At the first start, that event follows later and registers the application.
      */
     @Override
     public void start() {

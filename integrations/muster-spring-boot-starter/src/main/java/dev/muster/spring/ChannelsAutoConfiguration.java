@@ -25,13 +25,22 @@ import org.springframework.grpc.client.VirtualTargets;
 @ConditionalOnClass({MusterNameResolverProvider.class, GrpcChannelBuilderCustomizer.class})
 @ConditionalOnBean(name = "musterChannelNames")
 class ChannelsAutoConfiguration {
-    /** The customizer with which Spring gRPC applies its properties. Spring Boot applies them before all customizers. */
+    /**
+     * The bean name of the customizer with which Spring gRPC applies its channel properties. Spring Boot needs no such bean: it
+     * applies its properties before all customizers.
+     */
     private static final String PROPERTIES_CUSTOMIZER = "clientPropertiesChannelCustomizer";
 
-    /** An order after the customizer for properties, which has the order 0 since Spring gRPC 1.0.2, and none before. */
+    /**
+     * An order that runs after Spring gRPC's customizer for properties. That customizer has the order 0 since Spring gRPC 1.0.2, and
+     * no order in earlier versions.
+     */
     private static final int AFTER_PROPERTIES = 1;
 
-    /** Runs after Spring has set its default policy, and if possible before the customizers of the application, which may set another. */
+    /**
+     * Creates the customizer that sets the load balancing policy. It runs after Spring has set its default policy, and if possible
+     * before the customizers of the application, which may set another policy.
+     */
     @Bean
     <T extends ManagedChannelBuilder<T>> ChannelServiceConfig<T> musterChannelServiceConfig(
             Environment environment, ObjectProvider<VirtualTargets> targets, ListableBeanFactory beans) {

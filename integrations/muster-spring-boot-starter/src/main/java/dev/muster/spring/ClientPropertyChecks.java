@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 
-/** Applies the rules of the client to one property after the other, so that an error names its property. Stateless. */
+/** Validates the client's properties one at a time, so that an error can name the invalid property. Stateless. */
 final class ClientPropertyChecks {
     /** A valid placeholder for a duration that is checked later. */
     private static final Duration VALID = Duration.ofSeconds(10);

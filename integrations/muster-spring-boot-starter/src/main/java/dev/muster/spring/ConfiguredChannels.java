@@ -37,7 +37,10 @@ final class ConfiguredChannels {
 
     record BootDefaults(@Nullable String loadBalancingPolicy) {}
 
-    /** {@code targets} is the bean with which Spring gRPC finds the target for a name. Spring Boot has none. */
+    /**
+     * Reads the channel properties. {@code targets} is the bean with which Spring gRPC maps a channel name to its target; it is null
+     * with Spring Boot's own gRPC support, which has no such bean.
+     */
     ConfiguredChannels(Environment environment, @Nullable VirtualTargets targets) {
         Binder binder = Binder.get(environment);
         this.environment = environment;
@@ -62,7 +65,10 @@ final class ConfiguredChannels {
                 Optional.ofNullable(ofBoot.get(name)).map(BootChannel::target).orElse(name));
     }
 
-    /** Returns the policy in the properties. As in Spring, a name without properties has those of the default channel. */
+    /**
+     * Returns the load balancing policy that the properties set for the channel with this name. As in Spring, a channel without
+     * properties of its own uses those of the default channel.
+     */
     Optional<String> policy(String name) {
         return Optional.ofNullable(ofSpringGrpc.get(name))
                 .or(() -> defaultOfSpringGrpc)

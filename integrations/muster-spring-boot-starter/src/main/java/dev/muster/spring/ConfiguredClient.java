@@ -34,14 +34,20 @@ public final class ConfiguredClient {
                 .connect();
     }
 
-    /** Like {@link #connect(MusterProperties, String)}, but with the {@linkplain #cacheFolder cache directory} of a keeper. */
+    /**
+     * Like {@link #connect(MusterProperties, String)}, but if {@code muster.cache-folder} is not set, uses the
+     * {@linkplain #cacheFolder cache directory} that a keeper provides.
+     */
     public static MusterClient connect(MusterProperties properties, String name, Binder binder) {
         return builder(properties, cacheFolder(properties, binder))
                 .clientName(name)
                 .connect();
     }
 
-    /** Creates the client that registers the application. Only the environment knows whether the user has set the ttl. */
+    /**
+     * Creates the client that registers the application. Crash detection is on by default unless the user has set
+     * {@code muster.session-ttl}. Only the environment shows whether that property was set.
+     */
     static MusterClient connect(MusterProperties properties, String name, Environment environment) {
         Binder binder = Binder.get(environment);
         boolean hasOwnTtl = binder.bind("muster.session-ttl", Duration.class).isBound();

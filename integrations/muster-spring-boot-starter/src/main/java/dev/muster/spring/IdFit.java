@@ -13,7 +13,10 @@ import java.util.Optional;
 final class IdFit {
     private static final Map<Class<?>, Key> LARGEST =
             Map.of(Integer.class, Key.of(Integer.MAX_VALUE), Long.class, Key.of(Long.MAX_VALUE));
-    /** The width in bits from which numbers contain their epoch. Such a keyspace has no rate and needs none. */
+    /**
+     * The keyspace width in bits from which each number contains the id of the cluster's epoch, which changes with a restore. Such a
+     * keyspace has no rate and needs none.
+     */
     private static final int WIDTH_WITH_EPOCH = 96;
 
     private static final Duration SHORTEST_LIFE = Duration.ofDays(3_650);
@@ -40,8 +43,9 @@ final class IdFit {
     }
 
     /**
-     * Returns whether the keyspace's ceiling would pass this maximum within {@link #SHORTEST_LIFE}. Lowering the maximum is no fix
-     * then: a rate is never lowered, and a restore closes a keyspace whose ceiling has passed its maximum.
+     * Returns whether the keyspace's ceiling, the issuing limit that rises at the keyspace's rate, would pass {@code max} within
+     * {@link #SHORTEST_LIFE}. Lowering the keyspace's maximum to {@code max} is then no fix: a rate can never be lowered, and a
+     * restore closes a keyspace whose ceiling has passed its maximum.
      */
     private static boolean reachesSoon(KeyspaceDetails keyspace, Key max) {
         return keyspace.rate()

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The uses of {@code @MusterId} in an application, and their problems. Each problem is logged once, and stays in the
- * health details until it is repaired. No problem stops the application. Only for the generator of the annotation.
+ * The uses of {@code @MusterId} in an application, and their problems. Each problem is logged once, and stays in the health details
+ * until it is repaired. No problem stops the application. This class is public only for the id generator behind the annotation.
  * Thread-safe.
  */
 public final class IdReport {
@@ -49,7 +49,10 @@ public final class IdReport {
         uses.add(new Use(nameOf(id), type, keyspace));
     }
 
-    /** Compares the keyspace with its ids. Waits at most for the request timeout. */
+    /**
+     * Checks that the keyspace exists and suits the ids that are taken from it, and records any problem. Waits at most for the request
+     * timeout.
+     */
     public void check(String keyspace, MusterClient client) {
         if (isUnanswered) {
             unchecked(keyspace, "the registry does not answer");
@@ -81,7 +84,7 @@ public final class IdReport {
         }
     }
 
-    /** Reports those of these annotated members that Hibernate has not added. */
+    /** Reports the members whose {@code @MusterId} has no effect: those for which Hibernate has not created a generator. */
     synchronized void checkRead(Collection<Member> annotated) {
         List<String> read = uses.stream().map(Use::id).toList();
         unread = annotated.stream()

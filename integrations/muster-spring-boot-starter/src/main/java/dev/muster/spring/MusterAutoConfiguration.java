@@ -29,7 +29,7 @@ public class MusterAutoConfiguration {
     private static final Duration RETRY_PAUSE = Duration.ofMinutes(1);
     private static final Duration HEALTH_PAUSE = Duration.ofSeconds(5);
     private static final Duration KEYSPACE_PAUSE = Duration.ofSeconds(15);
-    /** The expression over the Actuator properties that enable this health indicator. */
+    /** A placeholder expression that tells from the Actuator properties whether the health indicator {@code muster} is enabled. */
     private static final String SHOWS_HEALTH =
             "${management.health.muster.enabled:${management.health.defaults.enabled:true}}";
 

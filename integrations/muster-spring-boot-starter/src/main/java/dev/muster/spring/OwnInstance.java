@@ -24,7 +24,7 @@ public final class OwnInstance {
     private static final String OLDER_GRPC_PORT = "local.grpc.port";
     private static final String MANAGEMENT_PORT = "local.management.port";
 
-    /** The path of Actuator that tools expect. */
+    /** The default base path of Actuator, which tools assume unless the metadata names another. */
     private static final String ACTUATOR_PATH = "/actuator";
 
     /** The variable in which a keeper names the service that it registers for this process, as NAMESPACE/SERVICE. */
@@ -33,7 +33,7 @@ public final class OwnInstance {
     private final MusterProperties properties;
     private final Environment environment;
     private final OwnAddress address;
-    /** The port of a server that publishes it by an event; 0 without one. */
+    /** The port of a gRPC server that announces it by an event instead of a property; 0 if there is no such server. */
     private volatile int grpcPort;
 
     OwnInstance(MusterProperties properties, Environment environment) {
@@ -63,7 +63,10 @@ public final class OwnInstance {
         return isRegistrationOn() && !isLeftToKeeper();
     }
 
-    /** Whether the keeper's instance takes the place of the starter's, because the user has not asked for both. */
+    /**
+     * Whether the starter skips its own registration because a keeper registers this process in the same service. The user can ask for
+     * both registrations by setting {@code muster.discovery.register=true}.
+     */
     boolean isLeftToKeeper() {
         return isRegistrationOn()
                 && isListedByKeeper()

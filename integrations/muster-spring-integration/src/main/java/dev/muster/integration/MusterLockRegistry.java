@@ -34,14 +34,14 @@ import org.springframework.integration.util.CheckedRunnable;
  * leader that has lost its lock.
  */
 public final class MusterLockRegistry implements ExpirableLockRegistry, RenewableLockRegistry {
-    /** More locks are only remembered while threads hold them. */
+    /** The number of cached lock objects above which the least recently used one is evicted, unless a thread is using it. */
     private static final int CAPACITY = 100_000;
 
     private final NamedLock.InUse inUse;
     private final String application;
     private final Duration ttl;
 
-    /** By the lower-case name, in the order of use. */
+    /** The cached lock objects by lower-case name, the least recently used first. */
     private final Map<String, NamedLock> locks = new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
 
@@ -121,8 +121,8 @@ public final class MusterLockRegistry implements ExpirableLockRegistry, Renewabl
         renewLock(lockKey);
     }
 
-    // Spring Integration 7 has made the interfaces generic. This class implements their raw types, whose methods would
-    // throw Throwable.
+    // The executeLocked overrides keep the declared exception type. Spring Integration 7 has made the interfaces
+    // generic, and this class implements their raw types, whose methods would throw Throwable.
 
     @Override
     public <E extends Throwable> void executeLocked(Object lockKey, CheckedRunnable<E> runnable)

@@ -12,11 +12,11 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 
 /**
- * The lock that an application obtains. All such objects with the same name use one {@link SharedLock}, also those that the registry has
- * forgotten. Thread-safe.
+ * The lock object that an application obtains. All such objects with the same name use one {@link SharedLock}, including objects that
+ * {@code MusterLockRegistry} has evicted from its cache. Thread-safe.
  */
 final class NamedLock implements Lock {
-    /** The locks that a thread holds or is calling, by their lower-case names. Thread-safe. */
+    /** The shared locks that a thread holds or on which it is in a call, by lower-case name. Thread-safe. */
     static final class InUse {
         private final MusterClient client;
         private final Map<String, Use> uses = new HashMap<>();
@@ -66,7 +66,7 @@ final class NamedLock implements Lock {
         this.inUse = inUse;
     }
 
-    /** The registry does not distinguish upper and lower case. */
+    /** Returns the name of the lock in lower case, because the Muster registry ignores case in lock names. */
     static String name(LockRequest request) {
         return request.name().toLowerCase(Locale.ROOT);
     }

@@ -18,9 +18,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock between the threads of all processes, with the methods of {@link java.util.concurrent.locks.Lock}.
- * The threads of this process compete for a {@link ReentrantLock}, and the one that has it
- * competes with other processes. A thread whose lock is lost can acquire it anew after it was told so. Thread-safe.
+ * A lock between the threads of all processes, with the methods of {@link java.util.concurrent.locks.Lock}. The threads of this
+ * process compete for a local {@link ReentrantLock}, and its owner competes with other processes for the lock in the registry. A
+ * thread that has lost the lock can acquire it again once a call has reported the loss to it. Thread-safe.
  */
 final class SharedLock {
     private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
@@ -31,7 +31,7 @@ final class SharedLock {
     private final LockRequest request;
     private final ReentrantLock threads = new ReentrantLock();
 
-    /** Only the thread that has {@link #threads} uses this. */
+    /** The lock in the registry; null while it is not acquired. Only the thread that holds {@link #threads} uses this field. */
     private @Nullable MusterLock held;
 
     SharedLock(MusterClient client, LockRequest request) {
@@ -92,7 +92,10 @@ final class SharedLock {
         }
     }
 
-    /** Waits for an answer of the registry for a second even if the time is shorter: a free lock is acquired then. */
+    /**
+     * Tries to acquire the lock within this time. Waits a second for the registry's answer even if the time is shorter, so that a free
+     * lock is still acquired.
+     */
     boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
         long begin = System.nanoTime();
         if (!threads.tryLock(time, unit)) {
@@ -144,7 +147,7 @@ final class SharedLock {
 
     private void endUnlessAcquired(CompletableFuture<MusterLock> attempt) {
         if (held == null) {
-            // It may succeed at this moment.
+            // The attempt may succeed just as it is cancelled, so release any lock that it yields.
             attempt.cancel(false);
             var unused = attempt.thenAccept(MusterLock::close);
             threads.unlock();
@@ -166,8 +169,8 @@ final class SharedLock {
     }
 
     /**
-     * Returns whether the thread still holds the lock that it has acquired before. If not, this ends all its holds: a thread that is told
-     * so does not unlock.
+     * Returns whether the current thread still holds the lock that it has acquired before. If the lock is lost, releases all reentrant
+     * holds of the thread, because a thread that learns of the loss does not call {@code unlock}.
      */
     private boolean isStillHeld() {
         if (current().isHeld()) {
@@ -206,7 +209,10 @@ final class SharedLock {
         }
     }
 
-    /** Waits for the registry also in an interrupted thread. Otherwise the next attempt could find the lock still held. */
+    /**
+     * Releases the lock in the registry, and waits for the answer even in an interrupted thread. Otherwise the next attempt could find
+     * the lock still held.
+     */
     private void release() {
         MusterLock current = held;
         held = null;

@@ -54,7 +54,7 @@ final class IsolatedServer implements AutoCloseable {
         }
     }
 
-    /** Loads the class for the rest of the process. */
+    /** Loads {@code MusterTestServer} in a class loader of its own, which stays open until the process exits. */
     private static Class<?> load() {
         try {
             URL[] jars = jars().toArray(URL[]::new);

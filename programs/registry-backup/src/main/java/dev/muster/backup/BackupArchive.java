@@ -101,7 +101,7 @@ public final class BackupArchive {
                     .toList();
         }
 
-        /** Returns the contents without a backup, which {@link BackupArchive#keep} then neither counts nor deletes. */
+        /** Returns a copy that omits this backup, so that {@link BackupArchive#keep} neither counts nor deletes it. */
         public Contents without(Entry entry) {
             return new Contents(
                     whole.stream()
@@ -119,7 +119,8 @@ public final class BackupArchive {
     }
 
     /**
-     * Adds a backup that is started now. It never replaces a file: if its name is taken, it gets the last free second before.
+     * Adds a backup that is started now. Never replaces a file: if the file name for this second is taken, the backup is named after
+     * the latest earlier second that is free.
      *
      * @param epochId the epoch that is expected; the summary of the result has the actual one
      */
@@ -163,8 +164,8 @@ public final class BackupArchive {
     }
 
     /**
-     * Returns the newest backup of this kind and epoch without damage that was started until now. A clock that was wrong for a while can have
-     * given a backup a later time, which says nothing about its age.
+     * Returns the newest undamaged backup of this kind and epoch whose start time is not after {@code now}. Backups with a later time
+     * are ignored: they come from a clock that was wrong, so their age is unknown.
      */
     public Optional<Whole> newestWhole(Kind kind, long epochId, Instant now) throws IOException {
         List<Entry> newestFirst = new ArrayList<>(entries());
@@ -227,9 +228,10 @@ public final class BackupArchive {
     }
 
     /**
-     * Keeps this number of backups of one epoch and kind: the newest one and those right before it. Backups with a later time come from a
-     * clock that was or is wrong, so their age is unknown. They stay, and do not count, like those of another or an unknown epoch.
-     * Deletes nothing if the newest one is gone.
+     * Deletes old backups of the epoch and kind of {@code newest}, keeping {@code count} of them: {@code newest} and those right
+     * before it. Backups with a later time than {@code newest} come from a clock that was or is wrong, so their age is unknown. They
+     * are neither deleted nor counted, like backups of another or an unknown epoch. Deletes nothing if the file of {@code newest} is
+     * gone.
      */
     public void keep(int count, Whole newest, Contents contents) throws IOException {
         List<Entry> own = new ArrayList<>(contents.of(newest.summary().epochId()));

@@ -105,7 +105,7 @@ public final class BackupFolder implements AutoCloseable {
         Snapshot snapshot = read(folder);
         long bytes = 0;
         try (var files = Files.list(folder)) {
-            // The folder of FollowedSite is not part of the backup.
+            // Count only files: the subfolder "site", which FollowedSite keeps, is not part of the backup.
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 bytes += Files.size(file);
             }

@@ -29,13 +29,13 @@ import java.util.Map;
  * @param instances the number of instances
  * @param sessions the number of sessions
  * @param keyspaces the number of keyspaces
- * @param narrowKeyspaces the names of keyspaces without an epoch field
- * @param continuesUntil for those of them that are open and have a rate, the time from which a restore closes them
+ * @param narrowKeyspaces the names of the keyspaces whose numbers are too narrow to contain the epoch id
+ * @param continuesUntil for each narrow keyspace that is open and has a rate, the time from which a restore closes it
  * @param firstEvent the sequence of the oldest included event
  * @param lastEvent the sequence of the newest event
  * @param stateHash the state hash at that revision
- * @param fingerprint the fingerprint of {@link CriticalChanges}
- * @param accessFingerprint its fingerprint of roles, principals and credentials
+ * @param fingerprint the fingerprint of the feature level and the keyspace definitions, computed by {@link CriticalChanges}
+ * @param accessFingerprint the fingerprint of roles, principals and credentials
  * @param bytes the size of the backup in bytes
  */
 public record BackupSummary(
@@ -73,7 +73,7 @@ public record BackupSummary(
                 .toList();
     }
 
-    /** Whether new narrow keyspaces begin closed after a restore. */
+    /** Whether keyspaces that are created after a restore of this backup begin closed if their numbers contain no epoch id. */
     public boolean closesNewKeyspaces() {
         return featureLevel >= Keyspaces.FEATURE_LEVEL;
     }

@@ -13,9 +13,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * What a followed backup knows of the site that it follows, in the subfolder {@code site} of its folder. It is locked for this
- * object while it is open, so that one process at a time follows or promotes. Other readers of the backup, and older
- * releases, ignore the subfolder. Not thread-safe.
+ * What a followed (continuous) backup knows of the site that it follows, stored in the subfolder {@code site} of the backup's folder.
+ * An open object holds a file lock there, so that only one process at a time continues the backup or promotes it to found a standby
+ * site. Other readers of the backup, and older releases, ignore the subfolder. Not thread-safe.
  *
  * <pre>
  * lock      the file lock, held while a process follows or promotes
@@ -54,7 +54,7 @@ public final class FollowedSite implements AutoCloseable {
         }
     }
 
-    /** Opens the site of a backup that may have been promoted before. */
+    /** Locks and opens the subfolder {@code site} of a backup, even if a standby site was already founded from that backup. */
     static FollowedSite lock(Path backup) throws IOException {
         Path folder = Files.createDirectories(backup.resolve(NAME));
         FileChannel lock =

@@ -45,12 +45,12 @@ public final class Promotion implements AutoCloseable {
         }
     }
 
-    /** Returns the content of the backup. Its size is 0, because the file does not exist yet. */
+    /** Returns the summary of the backup. The size in it is 0, because the backup file does not exist yet. */
     public BackupSummary backup() {
         return backup;
     }
 
-    /** Returns the last contact to the cluster; nothing if an older release has followed it. */
+    /** Returns the backup's last contact to its cluster; empty if an older release, which records none, has written the backup. */
     public Optional<SiteContact> contact() throws IOException {
         return site.contact();
     }
@@ -61,8 +61,8 @@ public final class Promotion implements AutoCloseable {
     }
 
     /**
-     * Writes and verifies the backup file. The folder is marked first, so that it is never continued once the file exists.
-     * After a failure it is as before.
+     * Writes and verifies the backup file. The folder is marked as promoted first, so that the followed backup is never continued once
+     * the file exists. After a failure, a mark that this call has set is removed.
      */
     public BackupSummary writeTo(Path file, Instant now) throws IOException {
         if (file.toAbsolutePath().normalize().startsWith(folder.toAbsolutePath().normalize())) {

@@ -22,9 +22,9 @@ public final class Restore {
     private Restore() {}
 
     /**
-     * Verifies the backup, which is a file or the folder of a followed backup, and copies its state. After a failure
-     * the folder contains nothing that a node would start with. The folder of a stopped node that waits for a backup
-     * counts as empty.
+     * Verifies the backup, which is a file or the folder of a followed backup, and copies its state into the data folder. After a
+     * failure, the data folder contains nothing that a node would start with. The data folder of a stopped node that waits for a
+     * backup counts as empty.
      *
      * @throws BackupException if the backup is incomplete or damaged, or the data folder is not empty
      */
@@ -51,8 +51,8 @@ public final class Restore {
                             entry -> !entry.endsWith("lost+found") && !entry.endsWith(WaitingFolder.LOCK))
                     .limit(2)
                     .toList();
-            // A restore may have been interrupted after it has written its file, which appears only when it is
-            // complete.
+            // If only the restore file exists, an earlier restore has done its work, even if it was interrupted: that
+            // file appears only when it is complete.
             if (found.equals(List.of(data.resolve(FILE_NAME)))) {
                 throw new BackupException(
                         data,

@@ -18,7 +18,7 @@ import java.util.Set;
  * file {@code waiting}. No node can start in the folder while this object is open. Not thread-safe.
  */
 final class WaitingFolder implements AutoCloseable {
-    /** The file that a running node locks. It stays, so that a node that starts now finds it locked. */
+    /** The file that a running node locks. It is never deleted here, so that a node that starts meanwhile finds it locked. */
     static final String LOCK = "lock";
 
     private static final String MARK = "waiting";
@@ -35,7 +35,7 @@ final class WaitingFolder implements AutoCloseable {
         this.lock = lock;
     }
 
-    /** Whether the folder has the mark. */
+    /** Whether the folder has the marker file {@code waiting} and the lock file of a node. */
     static boolean isMarked(Path data) {
         return Files.isRegularFile(data.resolve(MARK), LinkOption.NOFOLLOW_LINKS)
                 && Files.isRegularFile(data.resolve(LOCK), LinkOption.NOFOLLOW_LINKS);

@@ -9,8 +9,9 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
- * Reads a command line before picocli parses it, for what picocli cannot do: creates only the command that is named, rejects an
- * unknown command also beside {@code --help}, and leaves the command of {@code muster lock} unchanged. Use it once.
+ * Scans a command line before picocli parses it, to do what picocli cannot: create only the subcommand that is named, reject an
+ * unknown command even if {@code --help} is given, and pass on unchanged the command that {@code muster lock} is to run. Use an
+ * instance only once.
  */
 final class ArgumentScanner {
     private static final String END_OF_OPTIONS = "--";
@@ -82,7 +83,10 @@ final class ArgumentScanner {
         return word;
     }
 
-    /** The arguments of {@code muster lock} itself end with the name of the lock and {@code --}, or else where the command starts. */
+    /**
+     * Scans the options and the lock name of {@code muster lock}, and copies the command to run unchanged. That command starts after
+     * the lock name and {@code --}, or else at the first word after the lock name that is not an option.
+     */
     private void scanLock(CommandLine lock) {
         boolean named = false;
         for (Optional<String> next = arguments.next(); next.isPresent(); next = arguments.next()) {

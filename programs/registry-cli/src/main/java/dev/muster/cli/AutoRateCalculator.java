@@ -14,12 +14,14 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Chooses the rate of {@code --rate auto}. The choice depends on nothing but the range and the burst, so a repeated command makes the
- * same one. It repeats the registry's rules for shares and for the default burst, which are frozen. Immutable.
+ * Chooses the rate of a keyspace, in numbers a second, for {@code --rate auto}. The choice depends only on the range and the burst, so
+ * a repeated command chooses the same rate. This class duplicates the registry's rules for shares (the part of a range that one site
+ * uses) and for the default burst; those rules never change. Immutable.
  *
- * <p>The choice is the highest of 10,000, 5,000, 2,000, 1,000, 500, 200 and 100 that keeps the ceiling below the
- * maximum and below 2^53 for 100 years. If the start, the share or the next number is above 2^53, only the maximum
- * counts. If not even 100 lasts, the error names the highest rate that lasts, or how long a rate of 1 does.
+ * <p>A keyspace issues only numbers below its ceiling, which rises at the rate. The choice is the highest of 10,000, 5,000, 2,000,
+ * 1,000, 500, 200 and 100 that keeps the ceiling below the maximum and below 2^53 for 100 years. If the start, the share or the next
+ * number is above 2^53, only the maximum counts. If even a rate of 100 is too high, the error names the highest rate that lasts for
+ * 100 years, or how long a rate of 1 lasts.
  *
  * @param next the first number that is not issued yet
  * @param max the last number
@@ -34,7 +36,10 @@ record AutoRateCalculator(BigInteger next, BigInteger max, OptionalLong burst) {
     private static final int JAVASCRIPT_BITS = 53;
     private static final BigInteger JAVASCRIPT_MAX = highest(JAVASCRIPT_BITS);
 
-    /** For a new keyspace of fewer than 96 bits. An invalid range counts as the default one, so that the registry names the mistake. */
+    /**
+     * Creates the calculator for a new keyspace of fewer than 96 bits. For an invalid range it uses the default range instead of
+     * failing, so that the request is sent and the registry reports the mistake.
+     */
     static AutoRateCalculator of(KeyspaceDefinition definition) {
         KeyspaceSpec spec = definition.spec();
         int width = spec.width() < MIN_WIDTH ? KeyspaceSpec.DEFAULT_WIDTH : spec.width();
@@ -93,7 +98,7 @@ record AutoRateCalculator(BigInteger next, BigInteger max, OptionalLong burst) {
         return seconds(rate).compareTo(BigInteger.valueOf(CENTURY_SECONDS)) >= 0;
     }
 
-    /** Returns the time until the ceiling reaches the limit. */
+    /** Returns the seconds until the keyspace's ceiling, rising at this rate, reaches the maximum or 2^53, whichever limit applies. */
     private BigInteger seconds(long rate) {
         BigInteger room = burst.isPresent()
                 ? BigInteger.valueOf(burst.getAsLong())
@@ -111,7 +116,10 @@ record AutoRateCalculator(BigInteger next, BigInteger max, OptionalLong burst) {
         return limit().equals(max) ? "the maximum" : "2^53";
     }
 
-    /** Returns whether the next number is already too large for JavaScript. No rate can keep it exact, so only the maximum counts. */
+    /**
+     * Returns whether the next number is already too large for JavaScript to represent exactly. No rate can help then, so only the
+     * keyspace's maximum limits the rate.
+     */
     private boolean isBeyondJavaScript() {
         return next.compareTo(JAVASCRIPT_MAX) > 0;
     }

@@ -12,16 +12,17 @@ import dev.muster.client.Keyspaces;
 import dev.muster.client.MusterException;
 
 /**
- * Carries out {@code --rate auto}. A rate that a keyspace has already stays, whether it is higher or lower. Immutable.
+ * Implements {@code --rate auto} for creating and updating a keyspace. A keyspace that already has a rate keeps it, whether that rate
+ * is higher or lower than the automatic one. Immutable.
  *
- * <p>A keyspace of 96 bits or more gets no rate. If the keyspace exists without a rate, {@code keys create} exits with
- * 4, and {@code keys update} chooses one from the next number on.
+ * <p>A keyspace of 96 bits or more gets no rate. If the keyspace exists without a rate, {@code keys create} exits with 4, and
+ * {@code keys update} chooses a rate for the remaining range.
  */
 record AutomaticRate(Keyspaces keyspaces, Output output) {
     private static final String NEEDS_NONE =
             "a keyspace of 96 bits or more continues after a restore without a rate, so it gets no rate and no burst";
 
-    /** Creates the keyspace of a definition that has no rate yet. */
+    /** Creates a keyspace with an automatically chosen rate. The definition must not have a rate. */
     KeyspaceDetails create(KeyspaceDefinition definition) {
         if (definition.spec().width() >= KeysCommand.MIN_WIDTH_WITH_EPOCH) {
             KeyspaceDetails created = keyspaces.create(rangeOf(definition));
@@ -50,7 +51,7 @@ record AutomaticRate(Keyspaces keyspaces, Output output) {
         return created;
     }
 
-    /** Returns the update with the rate, if it needs one. The result is empty if nothing is to be changed. */
+    /** Returns the update with the rate added, if the keyspace or the update needs one. The returned update may change nothing. */
     KeyspaceUpdate complete(String name, KeyspaceUpdate update) {
         KeyspaceDetails before = keyspaces.details(name);
         KeyspaceInfo info = before.info();

@@ -52,8 +52,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /**
- * The top-level command and the list of all commands below it. They are added on demand, because picocli needs more time to
- * read the annotations of all of them than most need to run. Not thread-safe.
+ * The top-level command and the list of all its subcommands. The subcommands are added on demand, because picocli takes longer to read
+ * the annotations of all of them than most commands take to run. Not thread-safe.
  */
 final class Commands {
     private static final String COMPLETION = "completion";

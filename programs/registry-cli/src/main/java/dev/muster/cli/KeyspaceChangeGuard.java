@@ -44,7 +44,10 @@ final class KeyspaceChangeGuard {
         }
     }
 
-    /** Returns a warning if the ceiling reaches the maximum within a year. A creation is never refused for that. */
+    /**
+     * Returns a warning if the keyspace's ceiling, the issuing limit that rises at its rate, reaches its maximum within a year. This
+     * is only a warning: the creation of a keyspace is never refused for it.
+     */
     static Optional<String> shortLife(KeyspaceDetails keyspace) {
         BigInteger max = keyspace.info().max().toBigInteger();
         return keyspace.rate()

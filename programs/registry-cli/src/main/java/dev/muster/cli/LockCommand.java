@@ -78,7 +78,7 @@ final class LockCommand implements Callable<Integer> {
         this.context = context;
     }
 
-    /** Sets how many words at the end of the command were typed, and not read from a file. */
+    /** Sets how many words at the end of the command to run came directly from the command line, and not from an {@code @FILE}. */
     void typedWords(int count) {
         typedWords = count;
     }
@@ -120,7 +120,8 @@ final class LockCommand implements Callable<Integer> {
         Supervisor supervisor = new Supervisor(
                 lock.name(), lock::remainingTime, ttl, System::nanoTime, context.console()::printMessage);
         try (HostJob job = new HostJob(starter, supervisor.limit())) {
-            // Forwards signals before the command starts, so that no signal terminates this process alone.
+            // Sets up signal forwarding before the command starts, so that no signal can terminate this process and
+            // leave the command running.
             context.stop().passOn(job::signal);
             var unused = lock.onLost(job::wake);
             job.start(lock.token());

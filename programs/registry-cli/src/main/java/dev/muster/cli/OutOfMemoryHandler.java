@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
 
 /**
- * Ends a command with one line if any of its threads dies for lack of memory. The others would wait for that thread, or go on without
- * its work. Other failures are printed as the JVM prints them. Thread-safe.
+ * Ends a command with a one-line message if any of its threads dies of an {@code OutOfMemoryError}. Otherwise the other threads would
+ * wait for that thread, or continue without its work. Other failures are printed as the JVM prints them. Thread-safe.
  */
 final class OutOfMemoryHandler implements Thread.UncaughtExceptionHandler {
     private static final int RESERVE_BYTES = 256 << 10;
@@ -26,7 +26,10 @@ final class OutOfMemoryHandler implements Thread.UncaughtExceptionHandler {
     @SuppressWarnings("UnusedVariable")
     private volatile byte[] reserve = new byte[RESERVE_BYTES];
 
-    /** Call it on the thread of the command. {@code exit} ends the process; a running command cleans up as after a signal. */
+    /**
+     * Creates the handler; must be called on the thread that runs the command. {@code exit} ends the process, and a command that is
+     * still running then cleans up as it does after a signal.
+     */
     OutOfMemoryHandler(Console console, StopSignal stop, IntConsumer exit) {
         this.console = console;
         this.stop = stop;

@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Initializes the libraries of the client on a second thread while picocli reads the command line, which takes as long. {@code muster archive}
- * lists the classes. A command works without them. Thread-safe.
+ * Initializes the classes of the client's libraries on a second thread while picocli parses the command line, which takes about as
+ * long. {@code muster archive} writes the list of these classes. Commands also work without preloading. Thread-safe.
  */
 final class Preloading {
     /** An instance that preloads nothing. */
@@ -43,7 +43,7 @@ final class Preloading {
         try {
             Class.forName(name, true, loader);
         } catch (ClassNotFoundException | LinkageError unavailable) {
-            // Libraries probe for optional classes, and expect this.
+            // Ignored: libraries probe for optional classes, and expect that some of them cannot be loaded.
         }
     }
 

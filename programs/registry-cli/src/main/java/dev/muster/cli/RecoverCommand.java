@@ -8,7 +8,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Unmatched;
 
-/** {@code muster recover}. The launcher starts this program. */
+/** {@code muster recover}. The launcher {@code bin/muster} starts a separate program for it; this class only adds it to the help. */
 @Command(
         name = "recover",
         header = "Saves what is left on the disk of a stopped node; see 'muster recover --help'.",

@@ -8,7 +8,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Unmatched;
 
-/** {@code muster server}. The launcher starts this program. */
+/** {@code muster server}. The launcher {@code bin/muster} starts a separate program for it; this class only adds it to the help. */
 @Command(
         name = "server",
         header = "Runs a node of the registry; 'muster server --help' shows its options.",

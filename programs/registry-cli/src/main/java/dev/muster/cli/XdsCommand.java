@@ -47,7 +47,7 @@ final class XdsCommand {
         JsonFields node = new JsonFields()
                 .text("id", client)
                 .text("cluster", settings.namespaceOrDefault())
-                // Clients for Node.js need the field.
+                // gRPC clients for Node.js require the field "locality", even with empty values.
                 .object("locality", locality);
         JsonFields credentials = new JsonFields().text("type", settings.tls().isPresent() ? "tls" : "insecure");
         settings.tls().ifPresent(files -> credentials.object("config", tls(files)));
@@ -63,7 +63,8 @@ final class XdsCommand {
     }
 
     /**
-     * Returns one target for all nodes. A client stays with the first of several targets, also while that node is down.
+     * Returns a single gRPC target that contains the addresses of all nodes. A separate target for each node would not fail over: an
+     * xDS client stays with the first target, even while that node is down.
      *
      * @param client decides the order of the nodes, so that not all clients connect to the same one
      */

@@ -207,12 +207,15 @@ final class ControlCommands implements RequestHandler {
         return onLoop(rollouts::shutDown);
     }
 
-    /** Updates the histories, because a unit may have become ready since the last tick. */
+    /** Updates the release histories now, because a unit may have become ready since the last tick of the event loop. */
     private void recordReleases() {
         waitFor(CompletableFuture.runAsync(() -> recorder.tick(clock.instant()), loop));
     }
 
-    /** Returns the unit that a request names. Refuses a manifest with copies; the client then goes through them in turn. */
+    /**
+     * Returns the unit that a request names. Refuses the name of a manifest with several copies (replicas); the client then sends one
+     * request for each copy.
+     */
     private String singleUnit(Request.ForUnit<?> request) {
         String name = request.unit();
         List<String> copies = copies(name);
@@ -308,8 +311,8 @@ final class ControlCommands implements RequestHandler {
     }
 
     /**
-     * Starts or restarts a unit. The response contains the number of the start that will be ready, and the maximum time
-     * until then. Clients can poll the state with {@code ps}.
+     * Starts or restarts a unit. The response contains the sequence number of the process start that the client should wait for, and
+     * the maximum time until that process is ready. Clients can poll the state with {@code ps}.
      */
     private Outcome start(String name, String outcome, Consumer<Unit> change) {
         Manifest manifest = onLoop(() -> unit(name).manifest());
@@ -380,9 +383,9 @@ final class ControlCommands implements RequestHandler {
     }
 
     /**
-     * Returns the path of the log of the last failed deployment. Its secrets are already masked, and it outlives a new
-     * unit that failed. A missing file yields a remark instead of an error, so that the client continues with the other
-     * copies.
+     * Returns the path of the log of the last failed deployment. The secrets in that log are already masked. The log stays available
+     * even if the failed unit was new and no longer exists. A missing file yields a remark instead of an error, so that the client
+     * continues with the other copies of the unit.
      */
     private LogFile failedLog(String name) {
         Path file = failedLogs.apply(name);

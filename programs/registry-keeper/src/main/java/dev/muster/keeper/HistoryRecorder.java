@@ -37,8 +37,8 @@ final class HistoryRecorder {
     }
 
     /**
-     * Records new outcomes and releases. Must be called after each tick of the operations, before another rollout can
-     * begin.
+     * Records the outcomes of finished deployments, and the releases that have begun to serve. Must be called after each tick of the
+     * {@link RolloutCoordinator}, before another rollout can begin.
      */
     void tick(Instant now) {
         for (Outcome outcome : operations.takeOutcomes()) {
@@ -60,7 +60,7 @@ final class HistoryRecorder {
         deployed.clear();
     }
 
-    /** Returns the manifest of each copy: that of its process, or else of its next one. */
+    /** Returns for each copy of a unit the manifest of its serving process or, if none serves, of the process that it starts next. */
     static List<Manifest> inForce(List<Unit> copies) {
         return copies.stream()
                 .flatMap(unit -> unit.deployer().stream())

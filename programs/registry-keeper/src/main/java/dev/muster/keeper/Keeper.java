@@ -259,7 +259,10 @@ final class Keeper implements AutoCloseable {
         }
     }
 
-    /** Publishes the state of the units. A shutdown is no state of theirs: the registry notices that the keeper has left. */
+    /**
+     * Publishes the state of the units to the registry at intervals. Publishes nothing after a shutdown, which is not a state of the
+     * units: the registry notices by itself that the keeper has left.
+     */
     private void publishReports() {
         Instant now = clock.instant();
         if (publisher != null && !operations.isShutDown() && !now.isBefore(nextReport)) {

@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  * maintenance of the host covers. Thread-safe.
  */
 final class KeeperRegistration {
-    /** The name in {@link dev.muster.keeper.registration.UnitRegistrations}. No unit can have this name. */
+    /**
+     * The key of the keeper's own registration among those of the units in {@link dev.muster.keeper.registration.UnitRegistrations}.
+     * No unit can have this name.
+     */
     static final String NAME = "+keeper";
 
     /** Maximum length of the address list: half of the size limit of an instance's metadata. */

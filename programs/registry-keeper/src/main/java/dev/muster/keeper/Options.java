@@ -101,7 +101,10 @@ final class Options {
         return config;
     }
 
-    /** An empty value is refused: with an unset variable in a script, the units would run as root. */
+    /**
+     * Parses {@code --default-user}. An empty value is refused, because an unset variable in a script would otherwise make the units
+     * run as root.
+     */
     private Optional<String> defaultUser() {
         Optional<String> name = Optional.ofNullable(given.remove("default-user"));
         if (name.isPresent() && !UserIds.keeperIsRoot()) {

@@ -68,7 +68,7 @@ final class RolloutCommands {
         this.unreadyPorts = new UnreadyPorts(context.clock());
     }
 
-    // ---- on a thread of the socket, because they read files
+    // ---- These methods run on a thread of the control socket, because they read files.
 
     RolloutAnswer apply(Request.Apply request) {
         Optional<Busy> busy = onLoop(() -> busy(request.options()));
@@ -112,7 +112,10 @@ final class RolloutCommands {
         return new Planned(plan.changes(), remarks, plan.rollout());
     }
 
-    /** Adds what the sockets of the new processes show to the answer of {@link #progress}. */
+    /**
+     * Adds information about the listening ports of the new processes to a progress answer: the ports of a process that is not ready
+     * yet while the rollout runs, and warnings about ports once it is done.
+     */
     RolloutProgress withPorts(Request.Progress request, RolloutProgress progress) {
         Supplier<Stream<Rollout>> rollout = () -> operations.find(request.rollout()).stream();
         if (progress.state() != RolloutState.DONE) {
@@ -311,8 +314,8 @@ final class RolloutCommands {
     }
 
     /**
-     * Returns the progress of a rollout. It does not wait for the first probe of a unit without a process, so the
-     * client may poll again after its end.
+     * Returns the progress of a rollout. A rollout does not wait for the first probe of a unit without a process, so the client may
+     * keep polling after the rollout has ended, to get the warnings of that probe.
      */
     RolloutProgress progress(Request.Progress request) {
         Rollout rollout = operations

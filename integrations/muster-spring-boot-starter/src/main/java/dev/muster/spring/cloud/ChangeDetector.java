@@ -6,8 +6,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports when a value differs from the one that its readers got. So a first list is no change for a reader that has waited for
- * it, but it is one for a reader that had to go without it. Thread-safe.
+ * Runs a callback when a value differs from the one that its readers have seen. Changes before the first read are not reported. For
+ * example, the arrival of the first instance list is no change if the reader waited for it, but is a change if a reader has already
+ * continued without the list. Thread-safe.
  */
 final class ChangeDetector<T> {
     private final Supplier<T> value;
@@ -23,7 +24,10 @@ final class ChangeDetector<T> {
         this.onChange = onChange;
     }
 
-    /** Readers call this when they have stopped waiting for the value, and before they read it. */
+    /**
+     * Records the current value as the one that readers have seen, if this is the first read. A reader calls this after it has stopped
+     * waiting for the value, and before it reads the value.
+     */
     void beforeRead() {
         if (known == null) {
             synchronized (this) {
@@ -34,7 +38,7 @@ final class ChangeDetector<T> {
         }
     }
 
-    /** The writer calls this after each write. */
+    /** Runs the callback if readers have seen a different value. The writer calls this after each write. */
     synchronized void afterWrite() {
         T before = known;
         T now = value.get();

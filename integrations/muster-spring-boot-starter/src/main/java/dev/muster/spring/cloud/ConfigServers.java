@@ -17,9 +17,9 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * Finds the config servers of an application. Before the application has a client, each search has its own. Later, Spring Cloud
- * Config searches at each heartbeat event, on the thread that publishes it; that reads the live list and does not block.
- * Thread-safe.
+ * Finds the config servers of an application. Until the application has a Muster client, each search creates a temporary client.
+ * Later, Spring Cloud Config searches at each heartbeat event, on the thread that publishes the event. Those searches read the
+ * application's live instance list and do not block. Thread-safe.
  */
 final class ConfigServers implements ConfigServerInstanceProvider.Function {
     private volatile @Nullable ConfigurableApplicationContext application;
@@ -41,7 +41,10 @@ final class ConfigServers implements ConfigServerInstanceProvider.Function {
         }
     }
 
-    /** Returns no servers. Spring Cloud Config calls the other overload, except in its older bootstrap phase, which has beans. */
+    /**
+     * Returns no servers. Spring Cloud Config calls the other overload, except in its legacy bootstrap phase, in which beans are
+     * available to find the servers.
+     */
     @Override
     public List<ServiceInstance> apply(String service) {
         return List.of();

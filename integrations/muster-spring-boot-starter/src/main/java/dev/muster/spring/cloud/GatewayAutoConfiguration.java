@@ -7,8 +7,9 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClas
 import org.springframework.context.annotation.PropertySource;
 
 /**
- * Lets Spring Cloud Gateway start without {@code grpc-netty}. The gateway creates its filter from JSON to gRPC if any library of
- * gRPC is there, but the filter needs that one. Without it, the filter is off unless the application switches it on.
+ * Lets Spring Cloud Gateway start without {@code grpc-netty}. The gateway creates its JSON-to-gRPC filter if any gRPC library is on
+ * the class path, but the filter needs {@code grpc-netty}. If that library is missing, this configuration disables the filter, unless
+ * the application enables it explicitly.
  */
 @AutoConfiguration
 @ConditionalOnClass(name = "org.springframework.cloud.gateway.filter.factory.JsonToGrpcGatewayFilterFactory")

@@ -13,9 +13,9 @@ import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.context.ApplicationEventPublisher;
 
 /**
- * Publishes Spring Cloud's {@code HeartbeatEvent} when something in the registry has changed. Gateways and monitoring tools read
- * all services after each event, so the changes of a second are batched into one event, which also waits until they have finished
- * with the previous one. Load balancers do not need the event. Thread-safe.
+ * Publishes Spring Cloud's {@code HeartbeatEvent} when something in the registry has changed. Gateways and monitoring tools read all
+ * services after each event. To limit that work, the changes within a second are batched into one event, and an event is delayed until
+ * the listeners have finished with the previous one. Load balancers do not need the event. Thread-safe.
  */
 final class Heartbeats implements AutoCloseable {
     /** The time from a change to its event, and the least time from the end of an event to the next one. */
@@ -42,7 +42,10 @@ final class Heartbeats implements AutoCloseable {
         default void close() {}
     }
 
-    /** Publishes on a thread of its own. */
+    /**
+     * Creates an instance that publishes events on its own thread. {@code listenersWork} tells whether listeners are still processing
+     * the previous event in the background.
+     */
     Heartbeats(ApplicationEventPublisher publisher, BooleanSupplier listenersWork) {
         this(publisher, listenersWork, new OwnThread());
     }

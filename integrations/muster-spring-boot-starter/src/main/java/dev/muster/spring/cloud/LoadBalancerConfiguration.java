@@ -23,8 +23,9 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
- * What the load balancer of one service uses. Spring Cloud creates a context with these beans for each service, and builds its
- * chain of suppliers on them: the lists come from the discovery clients here, which hide those of the application.
+ * The beans for the load balancer of one service. Spring Cloud creates a child context with these beans for each service, and builds
+ * its chain of instance list suppliers from them. The discovery clients defined here hide those of the application, so the chain gets
+ * its lists from them.
  */
 public class LoadBalancerConfiguration {
     /** The source of the lists, if the reactive interface is switched on. */
@@ -42,7 +43,10 @@ public class LoadBalancerConfiguration {
         return new ReachableInstances.Blocking(parent(context).getBean(DiscoveryClient.class), lists, refused);
     }
 
-    /** The cache of the application, for the lists of other registries. It can be switched off. */
+    /**
+     * Wraps the application's load balancer cache, so that it is used only for the lists of other registries. Returns null if the
+     * application has disabled that cache.
+     */
     @Bean
     @Nullable
     LoadBalancerCacheManager musterCache(ApplicationContext context, Environment environment, ServiceLists lists) {
@@ -52,8 +56,8 @@ public class LoadBalancerConfiguration {
     }
 
     /**
-     * The default chain of Spring Cloud with the preference for near instances. It is a fallback, because Spring Cloud may read
-     * a default configuration of the application after this one.
+     * Spring Cloud's default chain of instance list suppliers, plus a preference for instances in the same zone. It is a fallback
+     * bean, so that a chain in the application's own default configuration wins even if Spring Cloud reads that configuration later.
      */
     @Bean
     @Fallback
@@ -61,7 +65,8 @@ public class LoadBalancerConfiguration {
     @Conditional(OnDefaultChain.class)
     ServiceInstanceListSupplier musterNearInstances(ConfigurableApplicationContext context) {
         ServiceInstanceListSupplierBuilder chain = ServiceInstanceListSupplier.builder();
-        // Without WebFlux, there is no reactive composite, and only the blocking one asks other registries.
+        // Without WebFlux, there is no reactive composite discovery client, and only the blocking composite client asks
+        // other registries.
         boolean isReactive =
                 has(context, ReactiveCompositeDiscoveryClient.class) || !has(context, DiscoveryClient.class);
         return (isReactive ? chain.withDiscoveryClient() : chain.withBlockingDiscoveryClient())
@@ -82,7 +87,7 @@ public class LoadBalancerConfiguration {
         return parent;
     }
 
-    /** Whether the application selects no other chain for the service. */
+    /** Matches unless the application's properties select another chain of instance list suppliers than the default for the service. */
     static final class OnDefaultChain implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {

@@ -13,9 +13,10 @@ import org.springframework.core.Ordered;
 import org.springframework.core.PriorityOrdered;
 
 /**
- * Keeps the path and the filter of a gateway's routes by discovery across a refresh. Spring Cloud 2026.0.0 resets properties to the
- * values of their constructor, but the gateway sets these defaults in its factory method. Each route would then match every request.
- * The defaults return before Spring binds the properties again, so the application's values win as at the start. Thread-safe.
+ * Preserves the default path predicate and filter of a gateway's discovery routes across a configuration refresh. On a refresh, Spring
+ * Cloud 2026.0.0 resets properties to the values from their constructor, but the gateway sets these defaults in a factory method, so
+ * they would be lost and each route would match every request. This class restores the defaults before Spring binds the properties
+ * again, so the application's values override them as they do at startup. Thread-safe.
  */
 final class LocatorDefaults implements BeanPostProcessor, PriorityOrdered {
     private final Map<String, Defaults> byBean = new ConcurrentHashMap<>();

@@ -97,7 +97,10 @@ public class MusterCloudAutoConfiguration {
                 heartbeats::changed);
     }
 
-    /** This application as an instance. If the application uses another registry as well, Spring Cloud manages that one. */
+    /**
+     * This application as a Spring Cloud registration. It is a fallback bean: if the application also uses another registry, Spring
+     * Cloud manages the registration of that registry.
+     */
     @Bean
     @Fallback
     public ApplicationInstance musterApplicationInstance(OwnInstance self) {
@@ -165,7 +168,7 @@ public class MusterCloudAutoConfiguration {
             return new RefusedConnections(System::nanoTime);
         }
 
-        /** The zone of the application is that of its load balancers, unless the property of Spring Cloud names another. */
+        /** Makes the load balancers use the application's Muster zone, unless {@code spring.cloud.loadbalancer.zone} names another zone. */
         @Bean
         @ConditionalOnMissingBean
         LoadBalancerZoneConfig musterLoadBalancerZone(Environment environment, MusterProperties properties) {

@@ -18,10 +18,10 @@ import org.springframework.cloud.client.discovery.composite.CompositeDiscoveryCl
  * are batched into one event. While a gateway is still rebuilding its routes, the next event waits for up to 30 s.
  * Without changes, no event is published.
  *
- * <p>With a cache directory, each process follows the services that were used in the last 7 days from its start on, so
- * their stored lists stay current, and calls do not wait for them during an outage.
+ * <p>With a cache directory, each process starts by watching the services that the application has used in the last 7 days. Their
+ * stored lists thus stay current, and calls do not wait for these lists during an outage.
  *
- * <p>If no node answers at the start, {@code getServices} returns those services.
+ * <p>If no node answers at startup, {@code getServices} returns those recently used services.
  */
 public final class MusterDiscoveryClient implements DiscoveryClient {
     private final ServiceLists lists;
@@ -45,8 +45,8 @@ public final class MusterDiscoveryClient implements DiscoveryClient {
     }
 
     /**
-     * Returns the serving instances. While the registry sends no first list, the instances in another registry take its place:
-     * the composite client of Spring Cloud would not ask that one after an exception.
+     * Returns the serving instances. If Muster's first list of the service is late, returns the instances that another registry has.
+     * This method asks the other registries itself, because Spring Cloud's composite client would not ask them after an exception.
      *
      * @throws dev.muster.client.MusterException if no list arrives in time, and no other registry has instances
      */

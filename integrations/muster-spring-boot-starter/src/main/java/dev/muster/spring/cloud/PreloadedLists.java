@@ -9,9 +9,9 @@ import java.util.concurrent.TimeUnit;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 
 /**
- * Opens lists before their first call, in an application with a cache directory. The client stores a list only while it is open,
- * and needs 3 s to give up on silent nodes. So without this, an idle process would leave old lists to the next one, and the first
- * calls during an outage would wait. Thread-safe.
+ * Opens the instance lists of services before their first call, in an application with a cache directory. This has two reasons. The
+ * client stores a list on disk only while the list is open, so an idle process would leave outdated lists to the next process. And the
+ * client needs 3 s to give up on nodes that do not answer, so the first calls during an outage would wait. Thread-safe.
  */
 final class PreloadedLists implements SmartInitializingSingleton {
     /** How long the start waits for the lists: a little longer than the client waits for a node before it reads the disk. */
@@ -51,17 +51,20 @@ final class PreloadedLists implements SmartInitializingSingleton {
         await();
     }
 
-    /** Waits for the recent lists, but only during the first seconds. */
+    /** Waits until the lists of the recently used services have arrived, but no longer than 4 s after the creation of this object. */
     void await() {
         arrived.join();
     }
 
-    /** Returns whether a recent list has come from the disk, because no node sends it. */
+    /** Returns whether the list of any recently used service was read from the disk cache because no node has sent it. */
     boolean areFromDisk() {
         return recent.stream().anyMatch(ServiceView::isFromDisk);
     }
 
-    /** Returns the services whose list, recent or in use, has arrived and has instances. So no reader of these names waits for a list. */
+    /**
+     * Returns the services whose list is open, has arrived and has instances. A caller that looks these services up therefore never
+     * waits for a list.
+     */
     List<String> services() {
         return lists.listed();
     }

@@ -103,7 +103,7 @@ final class RecentServices implements AutoCloseable {
         }
     }
 
-    /** Notes the use of a service. Does not block. */
+    /** Records that the application has used a service. Does not block. */
     void used(String service) {
         Path parent = folder;
         if (parent == null) {

@@ -6,9 +6,9 @@ import org.springframework.context.event.SmartApplicationListener;
 import org.springframework.core.Ordered;
 
 /**
- * Knows whether Spring Cloud Gateway is rebuilding its routes. It does so in the background after each heartbeat event, also
- * beside earlier rebuilds, and needs seconds for a thousand services. Its events are known by name, because most applications
- * have no gateway. Thread-safe.
+ * Tracks whether Spring Cloud Gateway is rebuilding its routes. The gateway starts a rebuild in the background after each heartbeat
+ * event, even while earlier rebuilds still run, and needs seconds for a thousand services. The gateway's events are matched by class
+ * name, because most applications have no gateway. Thread-safe.
  */
 final class RouteRebuilds implements SmartApplicationListener {
     private static final String BEGIN = "org.springframework.cloud.gateway.event.RefreshRoutesEvent";
@@ -31,7 +31,7 @@ final class RouteRebuilds implements SmartApplicationListener {
         isRunning = event.getClass().getName().equals(BEGIN);
     }
 
-    /** Runs before the gateway's listener, within which a rebuild can already end. */
+    /** Runs before the gateway's own listener. A rebuild can end within that listener, and its end must not be seen before its start. */
     @Override
     public int getOrder() {
         return Ordered.HIGHEST_PRECEDENCE;

@@ -31,8 +31,8 @@ public final class ServiceLists implements AutoCloseable {
      */
     static final int ORDER = -1;
     /**
-     * The maximum number of open lists. It is high because a gateway with routes by discovery reads the lists of all services. A
-     * node sends at most 16,384 to a client.
+     * The maximum number of open lists. It is high because a gateway that derives its routes from discovery reads the lists of all
+     * services. A node sends at most 16,384 lists to one client.
      */
     static final int MAX_LISTS = 10_000;
 
@@ -80,7 +80,10 @@ public final class ServiceLists implements AutoCloseable {
         return list.convert(list.view.snapshot());
     }
 
-    /** Returns whether a list with serving instances has arrived, selected or not. Does not block. */
+    /**
+     * Returns whether the service's list has arrived and has serving instances, whether or not the selector matches them. Does not
+     * block.
+     */
     boolean isListed(String service) {
         return list(service)
                 .whole
@@ -90,9 +93,12 @@ public final class ServiceLists implements AutoCloseable {
     }
 
     /**
-     * Applies the selector to what all registries together have found. Spring Cloud asks the others if the selector matches nothing here,
-     * and they may list the very instances that it has excluded. Their instances have version and zone in the metadata.
-     * Waits for the first list like {@link #soon}, because the reactive client of Spring Cloud takes the fastest answer.
+     * Applies the service's selector to the instances that Spring Cloud has found in any registry. If the selector matches nothing in
+     * Muster, Spring Cloud asks the other registries, which may list the very instances that the selector has excluded. For instances
+     * of other registries, version and zone are taken from the metadata.
+     *
+     * <p>Like {@link #soon}, this waits up to a second for Muster's first list, because Spring Cloud's reactive client takes the
+     * answer of the fastest registry.
      */
     List<ServiceInstance> select(String service, List<ServiceInstance> found) {
         InstanceSelector selector = selectors.apply(service);
@@ -117,7 +123,7 @@ public final class ServiceLists implements AutoCloseable {
         return selectors.apply(service).selectsAll() || list(service).patience.isDone();
     }
 
-    /** Returns whether a list was closed because there were too many. Its changes are not reported. */
+    /** Returns whether a list was ever closed because too many were open. Changes of a closed list are not reported. */
     boolean missesChanges() {
         return missesChanges;
     }
@@ -152,7 +158,7 @@ public final class ServiceLists implements AutoCloseable {
         }
     }
 
-    /** Opens a list, which does not count as a use. Returns its view, with all instances. */
+    /** Opens the list of a service without reporting the service as used. Returns the view of all its instances, without the selector. */
     ServiceView preload(String service) {
         return open(service).whole;
     }
@@ -196,7 +202,7 @@ public final class ServiceLists implements AutoCloseable {
 
     private record Converted(Position position, List<ServiceInstance> instances) {}
 
-    /** One list, converted once for each change. */
+    /** The instance list of one service. Its conversion to Spring Cloud's types is cached until the list changes. */
     private final class ServiceList {
         private final ServiceView whole;
         private final ServiceView view;

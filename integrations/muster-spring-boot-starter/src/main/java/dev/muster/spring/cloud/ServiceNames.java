@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The names of all services in a namespace. From the first use, they are read every few seconds and a change is reported:
- * gateways and monitoring tools look for new services then. Thread-safe.
+ * The names of all services in a namespace. After the first use, the names are polled every few seconds and each change is reported,
+ * so that gateways and monitoring tools look for new services. Thread-safe.
  */
 final class ServiceNames implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceNames.class);
@@ -44,13 +44,14 @@ final class ServiceNames implements AutoCloseable {
 
     private @Nullable CompletableFuture<Void> reading;
     private volatile @Nullable List<ServiceSummary> known;
-    /** Whether the last read failed or took too long. Callers do not wait until one succeeds. */
+    /** Whether the last read failed or took too long. While this is true, callers get the last known names without waiting. */
     private volatile boolean isLate;
 
     /**
-     * Reads nothing yet.
+     * Creates the object without reading the names yet.
      *
-     * @param withInstances whether changes of instances are reported too, because the lists of the application miss some
+     * @param withInstances whether to report changes of instances too, which is needed once the application's open lists no longer
+     *     cover all services that it has read
      */
     ServiceNames(
             MusterClient client,
@@ -70,9 +71,9 @@ final class ServiceNames implements AutoCloseable {
     }
 
     /**
-     * Returns the current names. While the registry does not answer, returns the last known ones, and those of the open
-     * lists. An exception would hide the services of other registries, and make Spring Cloud report the application as
-     * {@code DOWN}.
+     * Returns the current names. While the registry does not answer, returns the last known names plus the services with an open
+     * instance list. It does not throw then, because an exception would hide the services of other registries, and make Spring Cloud
+     * report the application as {@code DOWN}.
      */
     List<String> get() {
         CompletableFuture<Void> current = read();
@@ -81,7 +82,7 @@ final class ServiceNames implements AutoCloseable {
             try {
                 current.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
             } catch (ExecutionException | TimeoutException unanswered) {
-                // Without earlier names, the request timeout ends the wait.
+                // If no earlier names are known, keep waiting: the request timeout ends the read.
                 if (known != null) {
                     isLate = true;
                 }

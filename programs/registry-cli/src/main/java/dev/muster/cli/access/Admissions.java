@@ -17,7 +17,10 @@ import java.util.function.Consumer;
 
 /** Creates and deletes the principals of hosts and services. Each method can be repeated after an interruption. Not thread-safe. */
 public final class Admissions {
-    /** It is no built-in role, because those are part of a feature level. */
+    /**
+     * The role for {@code muster notify}. It is created on demand and not built in, because the built-in roles are fixed by the
+     * feature level.
+     */
     private static final AccessRole NOTIFIER = new AccessRole(
             SystemNames.NOTIFIER_ROLE,
             List.of(AccessRule.parse("read:*/*"), AccessRule.parse("register:muster/notifier")));
@@ -49,7 +52,10 @@ public final class Admissions {
                 .findFirst();
     }
 
-    /** Adds what is missing. Changes nothing if one of the certificates identifies another principal. */
+    /**
+     * Creates the principals, and adds their roles and certificates, where these are missing. Changes nothing if one of the
+     * certificates already identifies another principal.
+     */
     public void admit(List<Wanted> wanted) {
         try {
             AccessList list = access.list();

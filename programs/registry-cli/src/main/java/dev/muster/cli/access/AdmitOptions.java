@@ -52,8 +52,8 @@ final class AdmitOptions {
     }
 
     /**
-     * Returns the certificate, or empty with {@code --no-issue}. Reads the directory, so that a wrong one is reported before the registry
-     * is changed.
+     * Returns the service's certificate, or empty with {@code --no-issue}. Reads the certificate directory now, so that a wrong
+     * directory is reported before the registry is changed.
      */
     Optional<ServiceCertificate> certificate() {
         return issuesNothing

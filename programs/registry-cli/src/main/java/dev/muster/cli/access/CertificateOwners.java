@@ -24,7 +24,7 @@ final class CertificateOwners {
 
     private CertificateOwners() {}
 
-    /** Returns the nodes of a comma-separated list, and an operator. */
+    /** Returns the certificate owners of a new cluster: the nodes in a comma-separated list, plus a client for the operator. */
     static List<Subject> ofNewCluster(String nodes) {
         List<Subject> owners = new ArrayList<>();
         for (String node : nodes.split(",", -1)) {

@@ -13,14 +13,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What the mirror of another site may read here. Immutable.
+ * The read access to this cluster for the mirror of another site, which copies services from here. Immutable.
  *
- * @param role its principal has the same name
+ * @param role the role of the mirror; the mirror's principal has the same name
  */
 record MirrorAccess(AccessRole role) {
     /**
-     * Allows reading the mirror leases. The mirror uses them to recognize a copy of this site whose metadata was replaced, and does not
-     * copy it again.
+     * The rule that allows reading the leases of mirrors. By its lease, the other site's mirror recognizes an instance here as a copy
+     * even if its metadata was replaced, and does not copy that instance again.
      */
     private static final AccessRule LEASES = AccessRule.parse("read:" + SystemNames.NAMESPACE + "/" + Mirrors.LEASES);
 

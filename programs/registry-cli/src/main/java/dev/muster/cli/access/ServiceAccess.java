@@ -20,8 +20,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What a service may do in the registry. Its role has a prefix, so that it is neither a built-in role nor a shared one, and marks the
- * principal as that of a service. Immutable.
+ * What a service may do in the registry. The name of its role has the prefix {@code service.}, which keeps the role apart from
+ * built-in and shared roles, and marks the principal as that of a service. Immutable.
  *
  * @param name of the service, its principal and its certificate
  * @param adopts whether a principal that lacks the role may get it, and whether revoked access may be restored
@@ -99,7 +99,8 @@ record ServiceAccess(String name, List<AccessRule> rules, boolean adopts) {
         List<AccessRule> present = rulesOf(list, role()).stream()
                 .filter(rule -> !rule.equals(UNFINISHED))
                 .toList();
-        // A revocation leaves the role behind; the restore of a backup from before the admission does not.
+        // A role with rules but without a principal for the certificate means that access was revoked: a revocation
+        // leaves the role behind, whereas restoring a backup from before the admission removes both.
         boolean wasRevoked =
                 !present.isEmpty() && Admissions.ownerOf(name, list).isEmpty();
         if (wasRevoked && !adopts) {

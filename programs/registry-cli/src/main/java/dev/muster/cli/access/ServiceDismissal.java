@@ -16,8 +16,8 @@ public final class ServiceDismissal {
     /**
      * Deletes the principal and the role of the service, unless it has a unit elsewhere.
      *
-     * @param removedFrom the keepers whose reports may still show the service
-     * @return the other keepers that have it
+     * @param removedFrom the keepers from which the service was just removed; they are ignored, because their reports may be outdated
+     * @return the other keepers that still have a unit of the service
      */
     public static List<String> dismiss(MusterClient client, String service, List<String> removedFrom) {
         List<String> others = keepersOf(client, service).stream()
@@ -39,7 +39,11 @@ public final class ServiceDismissal {
         return others;
     }
 
-    /** Nodes up to release 0.7.0 know no units. Then only the notes of the operator's directory decide. */
+    /**
+     * Returns the keepers that report a unit of the service. Returns none for nodes up to release 0.7.0, which do not track units.
+     * Then only the hosts recorded in the operator's directory, which {@code muster undeploy} checks first, show whether the service
+     * runs elsewhere.
+     */
     private static List<String> keepersOf(MusterClient client, String service) {
         try {
             return client.health().units("", service, Consistency.LINEARIZABLE).stream()

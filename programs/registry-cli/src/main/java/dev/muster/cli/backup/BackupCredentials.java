@@ -18,11 +18,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The credentials of regular backups, which must not permit what an operator may do. Stateless.
+ * Creates and checks the credentials of regular backups, which must not have the permissions of an operator. Stateless.
  *
- * <p>They are a token. A certificate needs the key of the authority, which does not belong on this host, and which
- * Muster never has with cert-manager. A token also works without TLS, and does not expire unnoticed. The process does
- * not try an operator's call to learn its rights, because each denial would be an event that looks like an attack.
+ * <p>Backups use a token, not a certificate. Issuing a certificate needs the CA's private key, which does not belong on this host, and
+ * which Muster never has with cert-manager. A token also works without TLS, and does not expire unnoticed. The backup process does not
+ * test its permissions by trying an operator's call, because each denial would be an event that looks like an attack.
  */
 final class BackupCredentials {
     private static final String NAME = "backup";
@@ -53,8 +53,8 @@ final class BackupCredentials {
     }
 
     /**
-     * Refuses the certificate of an operator. Nodes identify the unit by its token, but whoever can read its private key could
-     * call them without the token.
+     * Refuses to let the backup unit use an operator's certificate. Nodes would identify the unit by its token, but whoever can read
+     * the certificate's private key could call the nodes without the token, as the operator.
      */
     static void checkCertificate(AccessList access, Path certificate) {
         for (Principal principal : access.principals()) {

@@ -24,7 +24,8 @@ final class BackupManifest {
     private BackupManifest() {}
 
     /**
-     * Returns the manifest. It names everything, because units do not have the environment of the keeper.
+     * Returns the text of the manifest. It sets endpoints, token file and TLS files explicitly, because units do not inherit the
+     * keeper's environment variables.
      *
      * @param home the folder of this installation
      * @throws CliException if a path cannot be used in a manifest

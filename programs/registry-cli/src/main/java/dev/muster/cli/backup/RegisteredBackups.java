@@ -61,7 +61,10 @@ public final class RegisteredBackups {
                 .toList();
     }
 
-    /** The instances of the service, which describe only backups of this epoch. */
+    /**
+     * The instances that backup processes have registered, and the cluster's current epoch. Details of backups of other epochs have
+     * been removed from them.
+     */
     record Listed(long epochId, List<ServiceInstance> instances) {}
 
     static Listed list(MusterClient client) {
@@ -101,7 +104,10 @@ public final class RegisteredBackups {
         return last.id().substring(0, last.id().length() - BackupNames.LAST.length());
     }
 
-    /** Builds the report of one backup. {@code last} supplies the last good backup if the process has not found one yet. */
+    /**
+     * Builds the report of one backup. {@code last} is the instance that stays registered after a backup process has ended; it
+     * supplies the time of the last good backup if the running process has not found one yet.
+     */
     private static BackupReport report(ServiceInstance instance, ServiceInstance last, long newest, Instant now) {
         BackupLag lag = lag(instance, newest);
         Optional<Duration> interval = parse(instance.metadata(), BackupNames.INTERVAL, Duration::parse)
@@ -145,7 +151,7 @@ public final class RegisteredBackups {
     private static BackupLag lag(ServiceInstance instance, long newest) {
         Map<String, String> metadata = instance.metadata();
         long durable = number(instance, BackupNames.REVISION);
-        // The update of the metadata creates a revision of its own, which does not count as missing.
+        // Publishing the backup's revision in the metadata creates a revision itself, which does not count as lag.
         long ownUpdate = instance.listing().modifyRevision() > durable ? 1 : 0;
         return new BackupLag(
                 metadata.getOrDefault(BackupNames.HOST, ""),

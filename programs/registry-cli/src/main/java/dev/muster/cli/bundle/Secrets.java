@@ -48,7 +48,10 @@ final class Secrets {
     private static final Pattern KEY_VALUE = Pattern.compile(
             "(" + KEY_WORD + "[\\w-]{0,60}+[\"'\\]\\\\]*+)(?:=[^\\s\"'\\\\>]\\S*+|\\s*+(?:=>|[:=])[^\\r\\n]++)");
 
-    /** Keepers up to 0.6.0 log a command of a manifest that was written as one word, with its arguments. */
+    /**
+     * Matches a log line in which a keeper up to release 0.6.0 refuses a manifest's command that was written as one string. Such a
+     * line quotes the command with its arguments, which may be secrets.
+     */
     private static final Pattern REFUSED_COMMAND =
             Pattern.compile("(?m)^[^\\r\\n]*(?= \\(expected: (?:the absolute path of a |\\[/path/to/)program)");
 

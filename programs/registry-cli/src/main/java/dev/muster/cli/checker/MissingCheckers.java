@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Finds the checks that no running checker takes, because their group is misspelt or its checkers follow other services. Stateless. */
+/**
+ * Finds the health checks that no running checker executes, because their checker group is misspelt or the group's checkers cover only
+ * other services. Stateless.
+ */
 public final class MissingCheckers {
     private MissingCheckers() {}
 

@@ -81,8 +81,8 @@ public record ClusterNodes(List<NodeRow> nodes, List<Member> members) {
     }
 
     /**
-     * Returns the endpoints that do not answer and are no members, such as those of a standby site. As long as a member was
-     * not queried, each endpoint may be another address of it.
+     * Returns the endpoints that do not answer and are not members, such as those of a standby site. Returns none while any member was
+     * not queried, because each such endpoint could be another address of that member.
      */
     List<NodeRow> outsiders() {
         List<NodeRow> unnamed = nodes.stream()

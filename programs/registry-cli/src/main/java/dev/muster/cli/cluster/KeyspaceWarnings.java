@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Reads the warnings about keyspaces. They are no part of the status of a node, which is public and has to be cheap.
+ * Reads the warnings about keyspaces. They need a request of their own, because the status of a node is public and has to be cheap.
  * Works without a majority. Stateless.
  */
 public final class KeyspaceWarnings {

@@ -44,7 +44,10 @@ public final class LeaderCommand {
         });
     }
 
-    /** Returns the node's warnings that it is unfit or refuses writes. Ignores a failed query, because the transfer has succeeded. */
+    /**
+     * Returns the node's warnings that it is unfit to lead or refuses writes. Ignores a failed query, because the leadership transfer
+     * has already succeeded.
+     */
     private static List<String> faultsOf(String node, ClusterAdmin cluster) {
         try {
             return cluster.members().stream()

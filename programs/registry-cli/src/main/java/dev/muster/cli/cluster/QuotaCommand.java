@@ -26,7 +26,7 @@ public final class QuotaCommand {
     private static final long MIN_NAMESPACE_BYTES = 64L << 10;
     private static final long MAX_BYTES = 1L << 40;
 
-    /** What the rows of {@code get} are. */
+    /** The values of {@code muster quota get --by}: what each row of the table stands for. */
     enum Rows {
         SERVICE,
         NAMESPACE,

@@ -24,7 +24,10 @@ final class UpgradePlan {
 
     private UpgradePlan() {}
 
-    /** Returns the nodes in the order of their upgrade: the leader last, and before all others those that are done. */
+    /**
+     * Returns the nodes in the order of their upgrade: first those that already run the newest release, then the others, the leader
+     * last.
+     */
     static List<UpgradeStep> steps(ClusterNodes cluster) {
         Optional<Version> newest =
                 cluster.nodes().stream().flatMap(node -> version(node).stream()).max(Comparator.naturalOrder());
@@ -77,7 +80,7 @@ final class UpgradePlan {
         return warnings;
     }
 
-    /** Returns whether {@code muster upgrade finish} is possible, or what it waits for. */
+    /** Returns a sentence that says that {@code muster upgrade finish} is possible, or what it still waits for. */
     static String finish(List<NodeAnswer<NodeStatus>> nodes) {
         return UpgradeHint.hint(nodes).orElseGet(() -> waiting(nodes));
     }

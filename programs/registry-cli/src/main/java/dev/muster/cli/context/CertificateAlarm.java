@@ -41,7 +41,10 @@ final class CertificateAlarm implements Runnable {
         this.later = later;
     }
 
-    /** Watches the files on a daemon thread, until the process ends. A short command never reads them for this. */
+    /**
+     * Checks the TLS files periodically on a daemon thread, until the process ends. The first check is delayed, so a short command
+     * does not pay for reading the files.
+     */
     static void start(TlsFiles files, Consumer<String> warn) {
         Executor later = CompletableFuture.delayedExecutor(INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         later.execute(new CertificateAlarm(

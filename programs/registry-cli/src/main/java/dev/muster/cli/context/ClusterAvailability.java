@@ -45,7 +45,7 @@ public final class ClusterAvailability {
                         failure));
     }
 
-    /** Adds a missing leader to the error of a write whose outcome is unknown. The outcome stays unknown. */
+    /** Returns the error of a write with an unknown outcome, with an added cause if the nodes know no leader. The outcome stays unknown. */
     static MusterException explainUnknownOutcome(
             CommandSettings settings, MusterClient client, MusterException failure) {
         return askBriefly(settings, client.cluster()::status)
@@ -55,7 +55,7 @@ public final class ClusterAvailability {
                 .orElse(failure);
     }
 
-    /** Returns what {@link #explainUnknownOutcome} has added to an error. */
+    /** Returns the explanation that the cluster has no leader, if {@link #explainUnknownOutcome} has attached one to this error. */
     static Optional<String> missingLeader(MusterException failure) {
         return failure.getCause() instanceof NoLeader cause
                 ? Optional.ofNullable(cause.getMessage())
@@ -63,8 +63,8 @@ public final class ClusterAvailability {
     }
 
     /**
-     * Describes nodes that answer and know no leader; empty otherwise. A node cannot know whether the others have a majority without it,
-     * so the text says only what one node sees.
+     * Returns a message if at least one node answers and none knows a leader; empty otherwise. A node cannot know whether the others
+     * have a majority without it, so the message says only what one node sees.
      */
     private static Optional<String> noLeader(List<NodeAnswer<NodeStatus>> nodes) {
         List<NodeStatus> statuses =
@@ -87,14 +87,15 @@ public final class ClusterAvailability {
                                 + String.join(", ", unreachable));
     }
 
-    /** Returns whether a command has failed although a node answers, so that a read of that node's own state would succeed. */
+    /** Returns whether a command has failed only because no leader is known. A node answers then, so a local read would succeed. */
     public static boolean lacksOnlyALeader(CliException failure) {
         return failure.getCause() instanceof NoLeader;
     }
 
     /**
-     * Fails if the TLS settings do not match the cluster's. Sessions, locks and streams would retry forever, so commands call this before
-     * they use one. Any other problem is left to the command, and takes at most a fifth of the timeout here.
+     * Fails if the TLS settings do not match the cluster's. Sessions, locks and streams would retry forever after such a mismatch, so
+     * commands call this before they use one. Ignores any other problem, which the command reports itself, and waits at most a fifth
+     * of the timeout.
      */
     public static void requireFittingTls(CommandSettings settings, MusterClient client) {
         try {

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * @param timeout the timeout of each call to the registry
  * @param token the token that identifies the user; empty for none
  * @param tls the certificates for encrypted connections; empty for plaintext
- * @param clientName the name of its session in events
+ * @param clientName the name under which the command's session appears in events
  */
 public record CommandSettings(
         Endpoints endpoints,

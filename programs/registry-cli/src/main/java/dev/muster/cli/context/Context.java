@@ -58,7 +58,7 @@ public final class Context {
         return options.resolve(environment, this::warnOnce);
     }
 
-    /** Returns the namespace that the command line selects, whatever the environment has; empty for none. */
+    /** Returns the value of {@code --namespace}, ignoring {@code MUSTER_NAMESPACE}; an empty string if the option is absent. */
     public String namespaceOption() {
         return options.namespaceOption();
     }
@@ -142,8 +142,8 @@ public final class Context {
     }
 
     /**
-     * Returns the settings with the nodes that this configuration file of a node names, unless the user has named others with
-     * {@code --endpoints}.
+     * Returns the settings with the endpoints taken from this configuration file of a node. {@code --endpoints} takes precedence over
+     * the file, but environment variables do not.
      */
     public CommandSettings settingsFor(Path nodeConfiguration) {
         Map<String, String> changed = new HashMap<>(environment);

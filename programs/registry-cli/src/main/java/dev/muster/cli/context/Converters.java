@@ -135,7 +135,10 @@ public final class Converters {
                 text + " (expected: linearizable, local or bounded=DURATION, for instance bounded=5s)");
     }
 
-    /** Runs a parser whose message names the invalid value. The error of the command begins with the source of the value. */
+    /**
+     * Runs a parser whose exception message names the invalid value. Converts the exception to an error of the command that begins
+     * with {@code source}, such as the name of the option.
+     */
     public static <T> T parse(String source, Supplier<T> parser) {
         try {
             return parser.get();

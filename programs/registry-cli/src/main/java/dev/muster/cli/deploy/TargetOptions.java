@@ -36,7 +36,7 @@ final class TargetOptions {
     private List<String> skipped = new ArrayList<>();
 
     ServiceTarget target() {
-        // An empty variable of a script must not turn a deployment to one host into one to all.
+        // Rejects an empty --hosts, so that an unset script variable does not deploy to all hosts instead of one.
         if (hosts != null && hosts.isEmpty()) {
             throw CliException.invalid("--hosts: empty", "HOST,...");
         }

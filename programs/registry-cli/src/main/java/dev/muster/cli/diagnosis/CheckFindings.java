@@ -17,11 +17,11 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Names the instances whose health check does not pass, as far as the caller may read them. That checks do not run is also a warning in
- * the status of the leader, which needs no permission. Stateless.
+ * Reports the instances whose health check does not pass, among those that the caller may read. Stateless.
  *
- * <p>The doctor names up to 10 instances from 1,000 services, and needs the permission to read the namespace
- * {@code muster}, too. The warning of the leader appears within about 6 s.
+ * <p>It searches up to 1,000 services and names up to 10 instances. It also needs the permission to read the namespace {@code muster}.
+ * Independently of this class, the leader's status warns within about 6 s if checks do not run; reading that status needs no
+ * permission.
  */
 final class CheckFindings {
     private static final String SUBJECT = "checks";
@@ -32,7 +32,7 @@ final class CheckFindings {
 
     static List<Finding> of(MusterClient client) {
         try {
-            // Without checkers, all results are outdated.
+            // Reports nothing if no checker runs, because all stored check results are outdated then.
             boolean hasCheckers = client.services(SystemNames.NAMESPACE, Consistency.LOCAL)
                     .anyMatch(each -> each.serving() > 0
                             && Checkers.group(each.namespace(), each.service()).isPresent());
@@ -81,7 +81,10 @@ final class CheckFindings {
         return shown;
     }
 
-    /** Converts a check result to a finding. An unhealthy target is only a note, because the registry then works as it should. */
+    /**
+     * Converts a check result to a finding. An unhealthy instance gets only the severity {@code NOTE}, because the registry itself
+     * works correctly then.
+     */
     private static Finding finding(ServiceInstance instance, CheckResult result) {
         String problem = instance.key() + ": " + result.sentence();
         if (result.problem().isNotRun()) {

@@ -16,15 +16,15 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Names the clients whose certificate or token expires soon. All findings are notes, because the registry works as it should,
- * and scripts rely on the exit code. Stateless.
+ * Reports the clients whose certificate or token expires soon. All findings have the severity {@code NOTE}, which does not change the
+ * exit code: the registry itself works correctly, and scripts rely on the exit code. Stateless.
  */
 final class CredentialFindings {
     private static final String SUBJECT = "clients";
 
     private CredentialFindings() {}
 
-    /** Asks the cluster. {@code nodes} are the answers to the request for the status. */
+    /** Asks the cluster for expiring credentials, and returns the findings. {@code nodes} are the nodes' answers to a status request. */
     static List<Finding> of(MusterClient client, List<NodeAnswer<NodeStatus>> nodes, Instant now) {
         Set<String> answering = nodes.stream()
                 .flatMap(node -> node.answer().stream())

@@ -19,10 +19,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Finds units of this host's keeper that also register themselves: their service has a further instance with a port of
- * the unit and an address of this host. Resolves no names. Stateless.
- *
- * <p>A second listing is a further instance with the unit's port and an address of this host.
+ * Finds units that are registered twice, by this host's keeper and by their own program. The second registration is recognized as
+ * another instance of the same service with a port of the unit and an address of this host. Resolves no host names. Stateless.
  */
 final class DoubleListings {
     private static final String SUBJECT = "keeper";
@@ -30,8 +28,8 @@ final class DoubleListings {
     private DoubleListings() {}
 
     /**
-     * Returns the findings for {@code units}, as listed by {@code muster keeper ps}. A keeper up to release 0.5.0 does not report their
-     * services.
+     * Returns the findings for {@code units}, as listed by {@code muster keeper ps}. Finds nothing with a keeper up to release 0.5.0,
+     * which does not report the services of its units.
      */
     static List<Finding> of(MusterClient client, List<UnitStatus> units) {
         Map<LookupQuery, List<Instance>> services = units.stream()

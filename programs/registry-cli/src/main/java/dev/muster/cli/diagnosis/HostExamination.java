@@ -184,7 +184,8 @@ final class HostExamination {
             found.addAll(ProblemFindings.of(client));
             found.addAll(CheckFindings.of(client));
             found.addAll(DoubleListings.of(client, units()));
-            // Notes, because the registry works as it should, and scripts rely on the exit code.
+            // These warnings get the severity NOTE, which does not change the exit code: the registry itself works
+            // correctly, and scripts rely on the exit code.
             for (String warning : KeyspaceWarnings.read(client)) {
                 found.add(Finding.ofMessage(Severity.NOTE, "keyspaces", warning, "see 'muster keys ls'"));
             }
@@ -224,7 +225,7 @@ final class HostExamination {
         }
     }
 
-    /** Returns what the status of the nodes shows. */
+    /** Returns the findings that follow from the status of the nodes. */
     private static List<Finding> shown(ClusterNodes nodes) {
         List<Finding> shown = new ArrayList<>(ClusterHealth.findings(nodes));
         ClusterHealth.warnings(nodes)

@@ -12,11 +12,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Converts the open problems to findings. Only an outage changes the exit code, because scripts rely on it. Stateless. */
+/**
+ * Converts the open problems of {@code muster problems} to findings. Only a critical problem changes the doctor's exit code, because
+ * scripts rely on that code. Stateless.
+ */
 final class ProblemFindings {
     private static final String SUBJECT = "problems";
 
-    /** The kinds that the doctor examines by itself, in more detail and also at nodes of earlier releases. */
+    /**
+     * The kinds of problems that are skipped here. The doctor has its own checks for them, which give more detail and also work with
+     * nodes of earlier releases.
+     */
     private static final Set<String> EXAMINED = Set.of(
             "node-unreachable",
             "node-not-serving",
@@ -28,7 +34,7 @@ final class ProblemFindings {
 
     private ProblemFindings() {}
 
-    /** Asks any node, also one without a majority. */
+    /** Reads the open problems from any node, even one without a majority, and converts them to findings. */
     static List<Finding> of(MusterClient client) {
         try {
             return of(client.health().problems(Consistency.LOCAL));

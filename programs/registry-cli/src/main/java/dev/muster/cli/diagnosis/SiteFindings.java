@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Names the sites whose copies are not current, and the services that have failed over. Stateless. */
+/**
+ * Reports the other sites whose mirrored instances are not up to date here, and the local services that have failed over to another
+ * site. Stateless.
+ */
 final class SiteFindings {
     private SiteFindings() {}
 

@@ -63,9 +63,10 @@ record CertificateCheck(TlsFiles files, Optional<String> node, Clock clock) impl
     }
 
     /**
-     * Returns a finding if the first certificate in this order expires soon or has expired.
+     * Returns a finding if the decisive certificate expires soon or has expired. That is the certificate whose expiry time comes first
+     * in {@code order}.
      *
-     * @param remedy the remedy; empty for that of the message
+     * @param remedy the remedy of the finding; empty to use the remedy in the expiry warning
      */
     private Optional<Finding> expiry(
             String owner, List<X509Certificate> certificates, Comparator<Instant> order, String remedy) {

@@ -14,8 +14,8 @@ import java.util.UUID;
 import java.util.function.LongSupplier;
 
 /**
- * Measures how long a small write takes until it is durable. The fastest of some writes counts, because others can be slow for
- * reasons that do not last.
+ * Measures how long a small write takes until it is durable. Uses the fastest of several writes, because single writes can be slow for
+ * transient reasons.
  *
  * @param nanoTime a monotonic clock
  */

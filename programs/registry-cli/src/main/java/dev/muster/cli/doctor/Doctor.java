@@ -124,7 +124,7 @@ public final class Doctor {
             return;
         }
         add(checks, "ports", new PortsCheck(row, node.isPresent(), environment.dialer()));
-        // A node that does not answer is one finding, not two.
+        // Skips the clock check for a node that does not answer, because the port check already reports that node.
         if (row.answer().answer().isPresent() && node.map(NodeSettings::http).orElse(true)) {
             add(checks, "clock", new ClockCheck(row.name(), address, environment.dates(), environment.clock()));
         }

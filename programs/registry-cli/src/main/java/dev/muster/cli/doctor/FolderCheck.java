@@ -15,10 +15,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Checks that the data folder exists, that nobody else can read it, and that its files belong to the user of the node. Commands
- * of root, such as a restored backup, leave files that the node cannot write.
+ * Checks that the data folder exists, that nobody else can read it, and that its files belong to the user of the node. A command that
+ * root runs, such as restoring a backup, can leave files that the node cannot write.
  *
- * @param user the user that runs the node; empty if it does not run, and the owner of the folder counts
+ * @param user the user that runs the node; empty if the node does not run, and the owner of the folder is expected instead
  */
 record FolderCheck(Path data, Optional<String> user) implements DoctorCheck {
     private static final String SUBJECT = "data";

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Checks that a private key follows the rule for secrets, and that its folder lets nobody else replace it. */
+/** Checks that a private key is not world-readable, that only its owner can write it, and that its folder is not world-writable. */
 record KeyAccessCheck(Path key) implements DoctorCheck {
     private static final String SUBJECT = "tls";
 

@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Names the files of a host with separate users that have another owner, or allow more, than its installation has set. These are notes,
- * because an operator may have chosen them.
+ * Reports the files of Muster that have another owner or wider permissions than the installation has set. Applies only to a host on
+ * which node, backups and services run as separate users. The findings have the severity {@code NOTE}, because an operator may have
+ * made the change on purpose.
  *
  * @param root the root directory of the host
  */

@@ -95,7 +95,7 @@ final class Drill {
         });
     }
 
-    /** Runs a drill between the two events of an event pair, and prints the result. */
+    /** Runs a drill, records its start and its result as a pair of events in the registry's event log, and prints the result. */
     ExitCode runRecorded(String node, Supplier<Result> work) {
         EventPair.Name pair = new EventPair.Name(
                 "drill", name + "-" + Long.toString(System.currentTimeMillis(), Character.MAX_RADIX));

@@ -16,8 +16,8 @@ import picocli.CommandLine.ScopeType;
 /**
  * {@code muster drill}: injects a fault into the cluster and checks that no acknowledged write is lost.
  *
- * <p>It runs on the host of the node and sends a signal, because whoever reaches the port could use a call that ends
- * the leader. The restart is left to the supervisor, which is part of the test.
+ * <p>The command runs on the host of the node and sends a signal to its process. There is no remote call that stops the leader,
+ * because anybody who reaches the port could use it. The restart is left to the node's supervisor, so the drill tests that too.
  */
 @Command(
         name = "drill",

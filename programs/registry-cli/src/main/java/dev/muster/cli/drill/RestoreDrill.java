@@ -126,8 +126,8 @@ final class RestoreDrill {
     }
 
     /**
-     * Returns the settings for the restored node. It has no TLS and keeps the access rules of the backup, so they use the token instead of
-     * the caller's certificate.
+     * Returns the settings for calls to the restored node. That node has no TLS but enforces the access rules of the backup, so the
+     * settings use the token instead of the caller's certificate.
      */
     private CommandSettings settingsFor(String endpoint, Optional<String> token) {
         CommandSettings own = context.settings();

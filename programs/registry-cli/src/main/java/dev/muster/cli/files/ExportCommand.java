@@ -23,8 +23,8 @@ import picocli.CommandLine.Option;
 /**
  * {@code muster export}: prints instances as a file for {@code muster apply}.
  *
- * <p>If only one namespace is selected, the command notes that pruning with its output would remove the other
- * namespaces of the owners. If it cannot print all, its exit code is not 0.
+ * <p>If only one namespace is selected, the command warns that {@code apply --prune} with its output would remove the instances that
+ * the same owners have in other namespaces. If it cannot print all instances, its exit code is not 0.
  */
 @Command(
         name = "export",
@@ -52,7 +52,7 @@ public final class ExportCommand implements Callable<Integer> {
     public Integer call() {
         Predicate<ServiceInstance> selected = ofOwner().and(Export::includes);
         Output output = context.output();
-        // An owner spans all namespaces, and so does apply --prune.
+        // With --owner, ignores MUSTER_NAMESPACE: an owner's instances span all namespaces, and so does apply --prune.
         String namespace = owner == null ? context.settings().namespace() : context.namespaceOption();
         Export export = context.callWithClient(client -> new Export(
                 new CatalogReader(client, consistency).instances(namespace).filter(selected),

@@ -14,7 +14,7 @@ import dev.muster.config.system.SystemNames;
 import dev.muster.config.system.UnitNames;
 import java.util.List;
 
-/** Removes the hosts that are gone for good from the units and the problems. Stateless. */
+/** Removes a host that is permanently gone from the registry's lists of units and of open problems. Stateless. */
 public final class LostHosts {
     private static final int BATCH = 128;
 

@@ -64,7 +64,7 @@ public final class NotifyCommand implements Callable<Integer> {
         String host = HostName.orElse("localhost");
         String name = host.substring(0, Math.min(host.length(), MAX_HOST_CHARS));
         if (!test) {
-            // Two notifiers on one host must differ, too.
+            // Adds the process id, so that two notifiers on the same host have different names.
             return context.withClient(client -> run(
                             client,
                             receiver,

@@ -59,12 +59,15 @@ final class HeapReport {
         return TerminalText.line("to see what holds the memory: muster keeper heap " + incident);
     }
 
-    /** Takes the place of {@link #hint} for a memory error without a bundle. An older dump may show another leak. */
+    /**
+     * Returns the hint for a memory error that has no diagnostics bundle yet. It does not point to an older dump, which may show
+     * another leak.
+     */
     static String pending(String incident) {
         return TerminalText.line(incident + " has no heap dump now; " + WHEN);
     }
 
-    /** Takes the place of {@link #hint} for a bundle without a dump. */
+    /** Returns the hint for an incident whose diagnostics bundle contains no heap dump. */
     static String missing(String incident, String bundle) {
         return TerminalText.line(incident + " has no heap dump; " + bundle + "/bundle.json says why; "
                 + JvmHeapDumpHint.advice(Path.of(bundle))

@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Finds in the logs of a bundle what {@code -XX:+HeapDumpOnOutOfMemoryError} has done. A program can log any text, so
- * the file is only named, and never opened. Stateless.
+ * Finds out from the logs in a diagnostics bundle whether and where {@code -XX:+HeapDumpOnOutOfMemoryError} has written a dump. A
+ * program can log any text, so the dump file is only named to the user, and never opened. Stateless.
  */
 final class JvmHeapDumpHint {
     /** The maximum number of bytes read from a log. A bundle keeps less than this. */
@@ -50,7 +50,8 @@ final class JvmHeapDumpHint {
         if (outcome.contains("Unable to create " + file) || outcome.contains("Dump file is incomplete")) {
             return Optional.of("the JVM failed to write its own to " + place + "; its log says why");
         }
-        // The bundle may have copied the log during the dump. The analysis recognises a truncated file.
+        // Names the file even if the log does not show its completion: the log may have been copied during the dump,
+        // and the analysis recognises a truncated file.
         String state =
                 outcome.contains("Heap dump file created") ? "the JVM wrote its own" : "the JVM was writing its own";
         return Optional.of(

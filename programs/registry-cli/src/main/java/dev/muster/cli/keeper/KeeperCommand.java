@@ -420,8 +420,8 @@ public final class KeeperCommand {
     }
 
     /**
-     * Sends the action and waits until the unit is ready. Waits only if the answer has the number of the start, which keepers up to release
-     * 0.2.0 omit.
+     * Sends the action and waits until the unit is ready. Waits only if the answer has the sequence number of the process start to
+     * wait for, which keepers up to release 0.2.0 omit.
      */
     private int sendAndAwaitReady(Action action, String unit, boolean noWait) {
         return sendInTurn(new Request.Control(action, unit), (copy, answer) -> {
@@ -487,7 +487,7 @@ public final class KeeperCommand {
         return new KeeperSocket(data == null ? Path.of(DEFAULT_DATA) : data);
     }
 
-    /** {@code muster keeper run}. The launcher starts this program. */
+    /** {@code muster keeper run}. The launcher {@code bin/muster} starts the keeper for it; this class only adds it to the help. */
     @Command(
             name = "run",
             header = "Runs the keeper; 'muster keeper run --help' shows its options.",
@@ -502,7 +502,10 @@ public final class KeeperCommand {
         }
     }
 
-    /** {@code muster keeper validate}. The launcher starts this program. */
+    /**
+     * {@code muster keeper validate}. The launcher {@code bin/muster} starts a separate program for it; this class only adds it to the
+     * help.
+     */
     @Command(
             name = "validate",
             header = "Checks manifests before a keeper reads them.",

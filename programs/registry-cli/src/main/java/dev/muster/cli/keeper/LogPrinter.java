@@ -19,11 +19,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
-/** Implements {@code muster keeper logs}. The lines of a copy begin with its name. Not thread-safe. */
+/**
+ * Implements {@code muster keeper logs}. If a unit has several copies (replicas), each line begins with the name of its copy. Not
+ * thread-safe.
+ */
 final class LogPrinter {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    /** The two logs that the processes of a unit use in turn. */
+    /** The file name suffixes of the two logs that successive processes of a unit use alternately. */
     private static final List<String> ENDINGS = List.of(".log", "+2.log");
 
     private final Context context;

@@ -71,7 +71,7 @@ final class RolloutClient {
         }
     }
 
-    /** Sends a request until no earlier deployment runs. */
+    /** Sends a request, and repeats it while the keeper answers that an earlier deployment is still running. */
     private Reply<RolloutAnswer> submit(Request<RolloutAnswer> first) {
         Request<RolloutAnswer> request = first;
         for (boolean isFirst = true; ; isFirst = false) {
@@ -80,7 +80,8 @@ final class RolloutClient {
                 return reply;
             }
             if (busy.to().isPresent() && request instanceof Request.Rollback rollback) {
-                // The running rollback is the one that this command repeats.
+                // A rollback of the same manifest is running. Adopts its target release, so that a repeated command
+                // does not roll back twice.
                 request = rollback.withTarget(busy.to().get());
             }
             pauseAfter(busy, isFirst);

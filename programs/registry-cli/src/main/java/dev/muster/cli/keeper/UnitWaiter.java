@@ -48,9 +48,9 @@ final class UnitWaiter {
     }
 
     /**
-     * Returns when the process of a start is ready.
+     * Waits until the process that the keeper launches in the given start of the unit is ready.
      *
-     * @param start the number of the start
+     * @param start the sequence number of that start among all starts of the unit
      * @param timeout the sum of the timeouts in the manifest
      * @throws CliException if the process ends before it is ready, if it is not ready after this time, or if the user
      *     stops the command

@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Collects what is known about a program, and prints its manifest. {@code hosts.sh deploy} replaces the line with {@code folder}, so
- * nothing else may depend on the place of the program. Not thread-safe.
+ * Collects what is known about a program, and prints its manifest. Only the manifest's {@code folder} may depend on where the program
+ * is, because {@code hosts.sh deploy} replaces that line. Not thread-safe.
  */
 public final class ManifestDraft {
     static final String HTTP = "http";
@@ -78,7 +78,7 @@ public final class ManifestDraft {
         namespace = name;
     }
 
-    /** Sets the destinations for ssh to which {@code muster deploy} brings the service. */
+    /** Sets the hosts, as SSH destinations, to which {@code muster deploy} deploys the service. */
     public ManifestDraft onHosts(List<String> destinations) {
         for (String host : destinations) {
             if (!ServiceTarget.isDestination(host)) {

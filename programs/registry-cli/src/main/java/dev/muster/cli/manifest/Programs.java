@@ -14,7 +14,10 @@ import java.util.stream.Stream;
 
 /** Decides what the arguments of {@code muster keeper init} name: a jar, a directory for Node.js or Quarkus, or a command. Immutable. */
 public final class Programs {
-    /** Runs a program from the keeper's PATH or the working directory, because the keeper itself needs an absolute path. */
+    /**
+     * The prefix for a command that is looked up in the keeper's PATH or the working directory. It is needed because the keeper
+     * accepts only an absolute path as the program.
+     */
     static final String ENV = "/usr/bin/env";
 
     /** The path of Java on most hosts. The keeper adds its options for memory errors only to a program with this name. */

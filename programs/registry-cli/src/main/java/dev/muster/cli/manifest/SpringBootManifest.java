@@ -72,7 +72,8 @@ final class SpringBootManifest {
             draft.argument("--" + property + "=" + ManifestDraft.port(ManifestDraft.GRPC));
             draft.endpoint(ManifestDraft.GRPC, ManifestDraft.GRPC);
         });
-        // The starter leaves the registration to the keeper if both mean the same service, and it is not too old.
+        // Disables the registration by Muster's Spring Boot starter, unless the starter skips it by itself. It does so
+        // from release 0.7.0 on, if the keeper registers the same service.
         boolean isSameService =
                 ownName.filter(draft.service()::equalsIgnoreCase).isPresent()
                         && ownNamespace.isPresent()

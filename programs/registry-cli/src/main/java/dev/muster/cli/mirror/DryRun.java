@@ -32,7 +32,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Asks each site what a mirror would copy, and names what is probably a mistake in the file. Use it once. */
+/**
+ * Implements {@code muster mirror --dry-run}: asks each site what a mirror would copy, and warns about probable mistakes in the
+ * mirror's configuration file. Use an instance only once.
+ */
 final class DryRun {
     private final Context context;
     private final Sites sites;

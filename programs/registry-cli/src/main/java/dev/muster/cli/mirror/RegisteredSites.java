@@ -23,7 +23,10 @@ import java.util.List;
 public final class RegisteredSites {
     private RegisteredSites() {}
 
-    /** Returns the reports, or why they cannot be read. A caller who may not see whether there are sites gets none. */
+    /**
+     * Returns the mirror's reports about other sites, or the reason why they cannot be read. Returns an empty view without an error if
+     * the caller lacks the permission to list the sites.
+     */
     public static SitesView read(MusterClient client, List<NodeAnswer<NodeStatus>> nodes, Instant now) {
         List<SiteReport> sites = List.of();
         try {

@@ -8,7 +8,7 @@ import java.util.List;
 
 /** Formats backups as table rows, text and JSON. Stateless. */
 public final class BackupView {
-    /** Ends the reminder after a change that older backups lack. */
+    /** Advice on getting a new backup. Commands append it to their reminder that older backups lack the change just made. */
     public static final String NEW_BACKUP =
             "'muster backup run' saves a new backup within a minute, and 'muster status' warns"
                     + " until then; without it, or with release 0.6.0, run 'muster backup save FILE' now";
@@ -36,7 +36,7 @@ public final class BackupView {
                 + epoch(backup) + ", cluster " + backup.clusterId() + ", " + Bytes.human(backup.bytes());
     }
 
-    /** Says what a restore at this time does to keyspaces. */
+    /** Prints which keyspaces would stay open and which would be closed if the backup were restored at this time. */
     public static void mentionKeyspaces(Output output, BackupSummary backup, Instant now) {
         List<String> closed = backup.closedKeyspaces(now);
         List<String> open = backup.narrowKeyspaces().stream()

@@ -72,7 +72,7 @@ public final class Columns<T> {
                 row -> value.apply(row).toString()));
     }
 
-    /** Names the columns that a terminal omits, in this order, while the table is too wide. */
+    /** Marks columns as dispensable. If the table is too wide for the terminal, they are omitted in this order until it fits. */
     Columns<T> details(String... headers) {
         if (!headers().containsAll(List.of(headers))) {
             throw new IllegalArgumentException(List.of(headers) + " (expected: some of " + headers() + ")");

@@ -22,7 +22,10 @@ public final class Console {
         this(data, messages, question -> Optional.empty());
     }
 
-    /** Creates a console whose terminal returns the answer to a question, if a person is there. */
+    /**
+     * Creates a console that can ask questions. {@code terminal} returns the user's answer to a question, or empty if there is no
+     * terminal.
+     */
     public Console(PrintWriter data, PrintWriter messages, Function<String, Optional<String>> terminal) {
         this(data, messages, terminal, false);
     }

@@ -61,7 +61,7 @@ public final class MaintenanceView {
                 + running.end().map(end -> "until " + Columns.seconds(end)).orElse("without an end") + ")";
     }
 
-    /** Writes the end, and the number of instances that other maintenance covers, if it is known. */
+    /** Prints that maintenance has ended and, if known, how many of its instances other maintenance still covers. */
     public static void ended(Output output, List<MaintenanceScope> scopes, OptionalLong covered) {
         JsonFields fields = fields(scopes.get(0));
         if (scopes.size() > 1) {

@@ -73,7 +73,7 @@ public final class PlanView {
                 .collect(Collectors.joining("; "));
     }
 
-    /** Returns the values of one side that the other does not have. */
+    /** Returns the properties of the instance {@code side} that are missing or different in the instance {@code other}. */
     private static Map<String, String> differing(Optional<ServiceInstance> side, Optional<ServiceInstance> other) {
         Map<String, String> values = side.map(PlanView::values).orElseGet(TreeMap::new);
         other.ifPresent(instance -> values(instance).forEach(values::remove));

@@ -15,7 +15,7 @@ public final class ReleaseView {
             .text("VERSION", ReleaseList.Entry::version)
             .text("CAUSE", ReleaseList.Entry::cause);
 
-    /** The output for scripts keeps its released columns. */
+    /** The columns for a terminal. Only these have the additional columns, because the output for scripts must not change. */
     private static final Columns<ReleaseList.Entry> FOR_PEOPLE = COLUMNS.optionalText(
                     "LABEL", release -> release.attribution().label())
             .optionalText("DEPLOYED BY", release -> release.attribution().by());

@@ -61,7 +61,10 @@ public record SitesView(
         return "site " + site.name() + ": " + state;
     }
 
-    /** Names the first services that are merged on purpose, or the first ones that have failed over. */
+    /**
+     * Returns a sentence for each of the first 10 local services that have instances of other sites. With {@code always}, these are
+     * the services whose failover rule always includes other sites; otherwise those that have failed over.
+     */
     public List<String> failoverSentences(boolean always) {
         List<String> all = failovers.stream()
                 .filter(failover -> failover.isAlways() == always)

@@ -73,7 +73,7 @@ public final class UnitView {
                 .collect(Collectors.joining(","));
     }
 
-    /** Returns the columns for people. Those for scripts never change. */
+    /** Returns the columns of a table that is not written to a terminal: those for scripts, which never change, plus the memory column. */
     public static Columns<UnitStatus> withMemory() {
         return withMemory(COLUMNS);
     }
@@ -86,7 +86,7 @@ public final class UnitView {
                         .collect(Collectors.joining(", ")));
     }
 
-    /** Returns what is too long for a cell, one line each. */
+    /** Returns the remarks about a unit that are too long for a table cell, one line each. */
     public static Stream<String> remarks(UnitStatus unit) {
         String memoryIncident = unit.memoryIncident().orElse("");
         String deployment = unit.deployment().orElse("");

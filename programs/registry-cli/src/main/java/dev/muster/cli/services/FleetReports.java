@@ -21,7 +21,7 @@ final class FleetReports {
 
     private FleetReports() {}
 
-    /** Returns the wanted entries of a report. */
+    /** Fetches a report from the registry, and returns it with only the entries that match the predicate. */
     static <T> Report<T> read(Context context, Function<FleetAdmin, Report<T>> call, Predicate<T> isWanted) {
         Report<T> all = context.callWithClient(client -> ask(client, call));
         return new Report<>(

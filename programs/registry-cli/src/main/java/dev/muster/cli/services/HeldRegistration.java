@@ -67,7 +67,10 @@ final class HeldRegistration {
         return ExitCode.OK;
     }
 
-    /** Returns whether a node has answered. {@link Registration#close} also returns without a session, or after the timeout. */
+    /**
+     * Deregisters the instance, and returns whether a node has confirmed that. This needs checks of its own, because
+     * {@link Registration#close} also returns normally without a session, or after the timeout.
+     */
     private boolean deregister(Registration registration) {
         boolean registered = registration.state() == State.REGISTERED;
         Deadline deadline = context.deadline(context.settings().timeout());

@@ -27,11 +27,11 @@ import java.util.stream.Stream;
 /**
  * The other names under which instances are registered on a host. Immutable.
  *
- * <p>The candidates are the hosts of {@code muster hosts ls}. A name that also leads to other hosts does not count. The
- * resolver has 2 s for the warning, and {@code --timeout} with {@code --aliases}. Any error other than "no such name"
- * is a missing answer.
+ * <p>The candidates are the host names that {@code muster hosts ls} shows. A name that also resolves to other hosts is not an alias.
+ * Name resolution may take 2 s if the aliases are needed only for a warning, and up to {@code --timeout} with {@code --aliases}. Any
+ * resolver error other than "no such name" counts as unanswered.
  *
- * @param hosts these names with their instances
+ * @param hosts the aliases, each with its instances
  * @param unanswered for each name without an answer of the name service, that name with the reason
  */
 record HostAliases(List<Host> hosts, List<String> unanswered) {

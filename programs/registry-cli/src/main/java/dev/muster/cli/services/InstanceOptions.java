@@ -92,7 +92,10 @@ final class InstanceOptions {
         }
     }
 
-    /** Moves what follows the name of the endpoint to its own key. A URL stays whole, so that it is refused. */
+    /**
+     * Splits the short form of a check option, such as {@code http=NAME:/PATH}, into {@code http=NAME} and {@code path=/PATH}. A URL
+     * is not split, so that validation rejects it.
+     */
     private static void splitShortForm(Map<String, String> fields, String kind, String detail) {
         String[] parts = fields.getOrDefault(kind, "").split(":", 2);
         if (parts.length == 2 && !parts[1].startsWith("//") && fields.putIfAbsent(detail, parts[1]) == null) {

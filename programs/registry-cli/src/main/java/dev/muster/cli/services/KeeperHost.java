@@ -22,15 +22,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What the registry knows of the keeper of a host. A keeper shares its lease with its units, and reports the addresses of those with a
- * process. All names are {@linkplain RunningMaintenance#comparable comparable}. Immutable.
+ * What the registry knows of the keeper of a host. The keeper's units are recognized by sharing its lease. The keeper also reports the
+ * addresses of the units that have a process. All names are {@linkplain RunningMaintenance#comparable normalized for comparison}.
+ * Immutable.
  *
- * <p>A host denotes a keeper if it is the name of that keeper, or an address that only its units use. Finding the units
- * takes one lookup for each service. Without {@code --aliases}, the command skips that above 2,000 services, and says
- * so.
+ * <p>A host name selects a keeper if it is the name of that keeper, or an address that only this keeper's units use. Finding the units
+ * takes one lookup for each service. Without {@code --aliases}, the maintenance command skips that search if there are more than 2,000
+ * services, and says so.
  *
- * @param ids the names of the keeper, and of further ones that the names of the host denote
- * @param addresses those that these keepers report
+ * @param ids the names of the selected keepers; several if the host's names select more than one
+ * @param addresses the addresses of units that these keepers report
  * @param reportsAddresses false for a keeper up to release 0.6.0
  * @param shared for each address at which a keeper of another host has units, the name of that keeper
  * @param units the registered units
@@ -47,7 +48,7 @@ record KeeperHost(
     /** The maximum number of services to search just for a warning. Each takes a lookup, which delays the command. */
     static final int MAX_SERVICES_FOR_A_WARNING = 2_000;
 
-    /** Finds the keeper that has one of these names, or else the only one that reports one of them. */
+    /** Finds the keeper that has one of these host names, or else the only keeper that reports one of them as an address of its units. */
     static Optional<KeeperHost> find(MusterClient client, Set<String> names, int maxServices) {
         List<ServiceInstance> all = client.lookup(LookupQuery.of(SystemNames.KEEPERS)
                         .namespace(SystemNames.NAMESPACE)

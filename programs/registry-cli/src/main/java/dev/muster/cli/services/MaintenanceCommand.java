@@ -77,8 +77,8 @@ public final class MaintenanceCommand {
     }
 
     /**
-     * Lists the host's units that still have their own maintenance. The start command may have advised that, and ending the host's
-     * maintenance does not end it.
+     * Lists the host's units that are still in maintenance as single instances. {@code maintenance start} may have advised starting
+     * such maintenance, and it does not end with the maintenance of the host.
      */
     private void mentionUnits(MusterClient client, List<String> names) {
         try {
@@ -100,7 +100,10 @@ public final class MaintenanceCommand {
         }
     }
 
-    /** Returns the scopes that had maintenance. The other names of a host have usually ended with the first. */
+    /**
+     * Ends the maintenance of each scope, and returns the scopes for which this call has ended it. Fails if none was in maintenance.
+     * Ending the first name of a host usually ends its other names too.
+     */
     private static List<MaintenanceScope> endAll(MaintenanceAdmin admin, List<MaintenanceScope> scopes) {
         List<MaintenanceScope> ended = new ArrayList<>();
         for (int i = 0; i < scopes.size(); i++) {

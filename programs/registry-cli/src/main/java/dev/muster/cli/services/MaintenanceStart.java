@@ -23,12 +23,13 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * One run of {@code muster maintenance start}. The preview only informs; the write carries the condition. Not
- * thread-safe.
+ * One run of {@code muster maintenance start}. It first reads a preview of the effect, but only to inform the user: the condition that
+ * services keep enough instances is part of the write, so the registry enforces it. Not thread-safe.
  *
- * <p>A name that covers no instance is accepted with a warning, because instances may appear later. The command also
- * warns if it replaces another reason or actor, or adds or removes the end. {@code --keep} and {@code --wait} make the
- * start exclusive. Waiting callers have no order, and notice room within 2 s.
+ * <p>A name that covers no instance is accepted with a warning, because instances may appear later. The command also warns if it
+ * replaces running maintenance that has another reason or actor, or if it adds or removes the end time. With {@code --keep} or
+ * {@code --wait}, it never replaces maintenance that has another reason. Waiting commands are not queued in any order, and notice
+ * within 2 s that enough instances serve.
  */
 final class MaintenanceStart {
 
@@ -84,7 +85,10 @@ final class MaintenanceStart {
                 description = "Exits with 4 if it would cover no instance, as after a typing error.")
         private boolean requireInstances;
 
-        /** Returns the request for one scope, or for the names of one host. It has a condition only if the user has given one. */
+        /**
+         * Returns the request for one scope, or for the names of one host. The request demands a minimum of serving instances only if
+         * the user has given {@code --keep} or {@code --wait}.
+         */
         MaintenanceRequest toRequest(List<MaintenanceScope> scopes) {
             if (aliases && scopes.get(0).host().isEmpty()) {
                 throw CliException.invalid("--aliases without a host", "--host");

@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Finds the memory errors that keepers have reported. The instance keeps its id and may serve on, so its explanation
- * does not show them. Stateless.
+ * Finds the memory errors that keepers have reported in the event log. The registry's explanation of an instance does not show them,
+ * because the instance keeps its id and may continue to serve. Stateless.
  */
 final class MemoryIncidents {
     private static final Duration RECENT = Duration.ofDays(1);

@@ -28,8 +28,10 @@ final class OperatorUpdate {
     private OperatorUpdate() {}
 
     /**
-     * Executes an update. Below feature level 5 the registry replaces all entries, and from then on an incarnation without a revision can
-     * stand for the process. In both cases this reads the instance, and writes only if it is unchanged.
+     * Executes an update. If the update has metadata or names an incarnation, this reads the instance first, and writes only if its
+     * revision is unchanged. With metadata, that preserves the reserved entries, which the registry replaces too below feature level
+     * 5. With an incarnation, it prevents the registry, from feature level 5 on, from taking the update for one by the instance's own
+     * process.
      */
     static WriteResult write(MusterClient client, Change.Update given, Consumer<String> warnings) {
         if (given.update().metadata().isEmpty() && given.incarnation() == 0) {
@@ -59,7 +61,8 @@ final class OperatorUpdate {
             if (e.reason() != Reason.UNSUPPORTED || !isAmbiguous) {
                 throw e;
             }
-            // Below feature level 5 the status has only one meaning.
+            // Below feature level 5 there is no explicit drain, and none is needed: the status DRAINING is unambiguous
+            // there.
             return client.writeDirect(change);
         }
     }
@@ -73,7 +76,8 @@ final class OperatorUpdate {
             if (e.reason() != Reason.PERMISSION_DENIED) {
                 throw e;
             }
-            // Sends the update without the guard, because the permission to register is sufficient for an update.
+            // The caller may not read the instance. Sends the update without an expected revision, because the
+            // permission to register is sufficient for an update.
             if (given.update().metadata().isPresent()) {
                 warnings.accept(
                         "warning: without the permission read, a check and other muster.* entries are kept only from feature"
@@ -109,7 +113,10 @@ final class OperatorUpdate {
         return new Change.Update(given.key(), update, given.incarnation(), expected);
     }
 
-    /** Says why the status after an executed update is not, or does not stay, what the user may expect. */
+    /**
+     * Returns a message if the instance's status after an update may surprise the user, for example because maintenance or a health
+     * check overrides it.
+     */
     static Optional<String> note(MusterClient client, Change.Update done) {
         InstanceStatus wanted = done.update().status().orElse(null);
         if (wanted == null

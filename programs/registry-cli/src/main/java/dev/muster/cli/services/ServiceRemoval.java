@@ -19,7 +19,7 @@ import java.util.List;
  * registered since then stays. Not thread-safe.
  */
 record ServiceRemoval(Context context, MusterClient client) {
-    /** The maximum number of changes in a batch. Even with the longest names, they stay below its size limit. */
+    /** The maximum number of changes in a batch. Even with the longest names, such a batch stays below the size limit for batches. */
     private static final int BATCH_SIZE = 128;
 
     private static final double NEARLY_FULL = 15.0 / 16;

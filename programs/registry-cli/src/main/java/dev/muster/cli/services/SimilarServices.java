@@ -21,9 +21,10 @@ final class SimilarServices {
     private SimilarServices() {}
 
     /**
-     * Returns a question with the same name in other namespaces, and with similar or longer names in this one. A service that has lost all
-     * its instances is an outage and no typing error, so it gets a pointer to the cause. Works without a majority. Empty if the service
-     * exists, if there is no such name, or if the services cannot be listed.
+     * Returns a "did you mean" hint that names the same service in other namespaces, and similar or longer service names in this
+     * namespace. If the service has lost all its instances, that is an outage and not a typing error, so the hint says how to find the
+     * cause instead. Works without a majority. Empty if the service exists, if no name is similar, or if the services cannot be
+     * listed.
      */
     static Optional<String> suggest(MusterClient client, String namespace, String service) {
         Name typed = new Name(namespace, service);

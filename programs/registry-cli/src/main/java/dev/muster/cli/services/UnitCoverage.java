@@ -15,23 +15,24 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Decides which addresses of a keeper's units belong to maintenance of its host, and describes the units that remain. A wrong address
- * would drain another host, so one in doubt is only named. Not thread-safe.
+ * Decides which addresses of a keeper's units are added to the maintenance of the keeper's host, and describes the units that stay in
+ * service. A wrong address would drain another host, so a doubtful address is only reported, not added. Not thread-safe.
  *
- * <p>Each host has loopback, the wildcard address and {@code localhost}. The program of a unit without a process may
- * run on another host. An address that another keeper uses would drain the units of both. With an address in the
- * running maintenance of another host, the end for one host would end both. The end for a host ends all addresses of
- * its start, whatever has happened to the units since.
+ * <p>These addresses are doubtful: loopback, the wildcard address and {@code localhost}, because every host has them; that of a unit
+ * without a process, because its program may run on another host; one that another keeper uses too, because the units of both keepers
+ * would drain; and one in the running maintenance of another host, because ending the maintenance of one host would end both.
+ *
+ * <p>Ending the maintenance of a host ends it for all addresses with which it was started, even if the units have changed since.
  */
 final class UnitCoverage {
     private static final int MAX_NAMED = 10;
 
     private final KeeperHost keeper;
 
-    /** For each name with running maintenance, the names that end together with it. */
+    /** For each host name that is in maintenance, the names whose maintenance ends together with it. */
     private final Map<String, List<String>> running;
 
-    /** The given names, and those that running maintenance joins to them. */
+    /** The host names that the user has given, plus their aliases in running maintenance. */
     private final Set<String> covered;
 
     private final List<String> additions = new ArrayList<>();
@@ -53,7 +54,7 @@ final class UnitCoverage {
         }
     }
 
-    /** Empty if the host with these names has no keeper. */
+    /** Finds the keeper of the host with these names, and determines the coverage of its units. Empty if the host has no keeper. */
     static Optional<UnitCoverage> find(MusterClient client, List<String> hostNames, int maxServices) {
         Set<String> names = Set.copyOf(comparable(hostNames));
         return KeeperHost.find(client, names, maxServices)
@@ -76,7 +77,10 @@ final class UnitCoverage {
         return additions.stream().map(UnitCoverage::shown).toList();
     }
 
-    /** Returns a warning for each unit that a start leaves out, with the command that covers it. */
+    /**
+     * Returns a warning for each unit that the host's maintenance would not cover, with the command that covers it.
+     * {@code withAdditions} says whether the addresses that {@code --aliases} adds count as covered.
+     */
     List<String> missed(boolean withAdditions) {
         List<String> warnings = new ArrayList<>();
         for (ServiceInstance unit : keeper.units()) {
@@ -106,7 +110,10 @@ final class UnitCoverage {
         return shown;
     }
 
-    /** Returns a note for each unit that has maintenance of its own, as {@link #missed} advises. */
+    /**
+     * Returns a message for each unit that is in maintenance as a single instance, which the warnings of {@link #missed} may have
+     * advised.
+     */
     List<String> stillCovered(Set<MaintenanceScope> scopes) {
         if (!keeper.isComplete()) {
             return List.of(
@@ -133,7 +140,7 @@ final class UnitCoverage {
                             ? "the keeper reports no unit with a process there"
                             : "a keeper up to release 0.6.0 does not report whether the unit has a process");
         }
-        // Joining the maintenance of another host would let the end of one end both.
+        // An address in the maintenance of another host would link the two: ending either maintenance would end both.
         return running.getOrDefault(address, List.of()).stream()
                 .filter(other -> !covered.contains(other)
                         && !keeper.addresses().contains(other)

@@ -15,8 +15,9 @@ import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.Opcodes;
 
 /**
- * Copies a jar for {@code muster archive}, with its classes of Java 5 in the format of Java 8. A JVM does not archive classes without
- * stack maps, nor the classes that depend on them. Those of picocli would take a third of the time of a command. The code stays the same.
+ * Copies a jar for {@code muster archive}, converting its Java 5 class files to the Java 8 format without changing their code. The old
+ * format has no stack maps, and the JVM archives neither such classes nor the classes that depend on them. Loading picocli's classes
+ * without the archive would take a third of the time of a command.
  */
 final class ClassUpgrade extends ClassVisitor {
     private static final int MAJOR_VERSION_OFFSET = 6;

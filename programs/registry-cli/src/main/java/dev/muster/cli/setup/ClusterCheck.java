@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Waits until a cluster has a state, in one JVM: each {@code muster status} would start another one. Reports what is
- * missing, at intervals and at the end. Single-threaded.
+ * Polls the nodes until the cluster reaches an expected state. It polls within one JVM, because a script that repeats
+ * {@code muster status} would start a JVM each time. Reports the unmet conditions at intervals and at the end. Single-threaded.
  */
 final class ClusterCheck {
     private static final long POLL_MILLIS = 100;

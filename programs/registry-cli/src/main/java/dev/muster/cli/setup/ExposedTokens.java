@@ -21,15 +21,15 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * The tokens in files that another user could read and write. No content of a file makes the command fail, and none is printed.
- * Not thread-safe.
+ * Finds and revokes the tokens in files that another user could read and write. The content of a file never makes the command fail,
+ * and is never printed. Not thread-safe.
  */
 final class ExposedTokens {
     private static final int MAX_BYTES = 64 * 1024;
     private static final int MAX_TOKENS_PER_FILE = 16;
     /** A token of {@code muster access token}, anywhere in a file. */
     private static final Pattern GENERATED = Pattern.compile("muster_[A-Za-z0-9_-]{43}");
-    /** The whole content of a token file. Users of the API may choose any token. */
+    /** Matches a file whose whole content is one token, in any format, because users of the API may choose their own tokens. */
     private static final Pattern WORD = Pattern.compile("[!-~]+");
 
     /** The tokens that are not revoked yet, each with its first file. */

@@ -28,8 +28,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code muster tour}: the hidden commands that {@code hosts.sh} and {@code muster archive} call. Their words must not change,
- * because {@code hosts.sh} also works with hosts that run another release.
+ * {@code muster tour}: the hidden commands that {@code hosts.sh} and {@code muster archive} call. Their names and arguments must not
+ * change, because {@code hosts.sh} also works with hosts that run another release.
  */
 @Command(
         name = "tour",
@@ -260,7 +260,10 @@ public final class InternalCommands {
         return endpoints;
     }
 
-    /** Of the user's settings, only the certificates apply: the namespace and the token may be those of another cluster. */
+    /**
+     * Returns the settings for these endpoints. Only the certificates are taken from the user's settings, because the user's namespace
+     * and token may be meant for another cluster.
+     */
     private CommandSettings settings(Endpoints endpoints) {
         return settings(endpoints, REQUEST_TIMEOUT);
     }

@@ -22,10 +22,13 @@ import java.util.regex.Pattern;
  * to its own lease. Needs the principal of the running keeper. Not thread-safe.
  */
 final class LeaseHold {
-    /** How long a request waits for a leader. Half of the TTL of a keeper, so that a failed one leaves time for a renewal. */
+    /** How long a request waits for a leader. Half of a keeper's lease TTL, so that a failed request leaves time for another renewal. */
     static final Duration LEADER_TIMEOUT = Duration.ofSeconds(5);
 
-    /** How long to keep renewing after the next keeper has registered. It no longer runs the units that it has not claimed by then. */
+    /**
+     * How long to keep renewing the old lease after the next keeper has registered. Units that the next keeper has not moved to its
+     * own lease by then are units that it no longer runs.
+     */
     private static final Duration SUCCESSOR_TIME = Duration.ofSeconds(10);
 
     private static final Duration MAX_TIME = Duration.ofMinutes(3);

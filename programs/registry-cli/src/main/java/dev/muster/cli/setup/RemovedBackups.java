@@ -12,7 +12,10 @@ import java.util.List;
 final class RemovedBackups {
     private RemovedBackups() {}
 
-    /** Deregisters the instances that remember directories on these hosts. Those of running processes end with their leases. */
+    /**
+     * Deregisters the permanent instances that record the backup directories of these hosts. The instances of running backup processes
+     * need no removal, because they expire with their leases.
+     */
     static void forget(MusterClient client, List<String> hosts) {
         LookupQuery query = LookupQuery.of(BackupNames.SERVICE)
                 .namespace(SystemNames.NAMESPACE)

@@ -12,10 +12,13 @@ import java.util.regex.Pattern;
 
 /** Forgets the units of hosts that have left the cluster. Stateless. */
 final class RemovedKeepers {
-    /** A keeper whose access was just revoked is registered until its lease expires, which takes 10 s by default. */
+    /**
+     * How long to wait for the keepers' registrations to expire. A keeper whose access was just revoked stays registered until its
+     * lease expires, which takes 10 s by default.
+     */
     private static final Duration EXPIRY = Duration.ofSeconds(20);
 
-    /** A keeper has the name of its host only if the registry accepts it. */
+    /** The host names that the registry accepts as the name of a keeper. On any other host, the keeper is not named after the host. */
     private static final Pattern NAME = Pattern.compile("(?!.*\\.\\.)[a-z0-9]([a-z0-9._-]*[a-z0-9])?");
 
     private RemovedKeepers() {}

@@ -22,8 +22,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The certificate {@code keeper}, which {@code hosts.sh up} gives to all hosts. It counts as used while its principal has a lease,
- * or a lost keeper may return with it. A client that only reads has no lease, and is not seen. Not thread-safe.
+ * Revokes the shared certificate {@code keeper}, which {@code hosts.sh up} gives to all hosts, once it is unused. It counts as used
+ * while its principal has a lease, or while a lost keeper may return with it. A client that only reads has no lease, so its use of the
+ * certificate is not detected. Not thread-safe.
  */
 final class SharedKeeperCertificate {
     private static final String NAME = "keeper";
@@ -43,7 +44,10 @@ final class SharedKeeperCertificate {
         this.waiting = waiting;
     }
 
-    /** Revokes the certificate unless it is used, and returns the line that says which. Empty if it is not admitted. */
+    /**
+     * Revokes the certificate unless it is in use, and returns a message that says whether it was revoked. Empty if the certificate
+     * identifies no principal.
+     */
     Optional<String> retire() {
         return Admissions.ownerOf(NAME, client.access().list()).map(owner -> {
             SortedSet<String> users = users(owner.name());

@@ -121,7 +121,7 @@ record PrimarySiteProbe(List<Node> nodes) {
         };
     }
 
-    /** Refuses unless each address is known to have no running node of the site. */
+    /** Throws unless it is known for each address that no node of the replaced site runs there. */
     void requireSilence() {
         List<Node> running = nodesIn(Set.of(State.RUNS));
         if (!running.isEmpty()) {

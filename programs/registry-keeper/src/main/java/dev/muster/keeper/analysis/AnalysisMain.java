@@ -32,7 +32,8 @@ final class AnalysisMain {
     }
 
     /**
-     * Rewinds the dump, and returns a stream whose close does nothing, because this user could not open the file again.
+     * Rewinds the dump, and returns a stream whose {@code close} does nothing, because this unprivileged process could not open the
+     * dump file again.
      */
     private static InputStream rewound(FileInputStream dump) throws IOException {
         dump.getChannel().position(0);
@@ -46,7 +47,7 @@ final class AnalysisMain {
         try {
             Files.writeString(Path.of("/proc/self/oom_score_adj"), "1000");
         } catch (IOException e) {
-            // The maximum heap still bounds this process.
+            // Ignored: the maximum heap size still limits the memory of this process.
         }
     }
 

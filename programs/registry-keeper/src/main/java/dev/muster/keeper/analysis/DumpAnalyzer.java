@@ -28,11 +28,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Analyses the heap dumps of bundles one after the other, each in a process of its own: at the lowest priority, with limits of time and
- * memory, and never as root. That process cannot enter the archive, and gets the dump as its standard input. Thread-safe.
+ * Analyses the heap dumps in diagnostics bundles one after the other, each in a process of its own: at the lowest priority, with
+ * limits of time and memory, and never as root. That process has no access to the directory of the bundles, so it gets the dump as its
+ * standard input. Thread-safe.
  *
- * <p>An analysis begins when the old process has exited and no process of the unit is starting. It needs 192 MiB of
- * available memory. The end of the keeper cancels it.
+ * <p>An analysis begins when the process that was dumped has exited and no process of the unit is starting. It needs 192 MiB of
+ * available memory. It is cancelled when the keeper exits.
  */
 public final class DumpAnalyzer implements DumpAnalysis, AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
@@ -47,7 +48,7 @@ public final class DumpAnalyzer implements DumpAnalysis, AutoCloseable {
     private final String classPath;
     private final Duration timeout;
 
-    /** {@code availableMemory} has the bytes that a new process can get. */
+    /** Creates an analyzer. {@code availableMemory} returns how many bytes of memory a new process can get. */
     public DumpAnalyzer(IncidentArchive archive, LongSupplier availableMemory) {
         this(archive, availableMemory, System.getProperty("java.class.path"), TIMEOUT);
     }

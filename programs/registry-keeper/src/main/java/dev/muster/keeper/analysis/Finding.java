@@ -14,13 +14,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The result of a heap dump analysis: what retains the memory, as names and sizes without values. The constructors
- * bound each part, because the input is untrusted: the names come from the program, and the finding from a process of
- * its user. Immutable.
+ * The result of a heap dump analysis: what retains the memory, as names and sizes without values. The constructors limit the size of
+ * each component, because the input is untrusted: the names come from the dumped program, and the finding from a process that runs as
+ * that program's user. Immutable.
  *
  * @param holder the field that most likely leaks; empty if no holder stands out
- * @param bytes what that field holds
- * @param path from a root to the objects below that field
+ * @param bytes the number of bytes that this field retains
+ * @param path the chain of references from a GC root to the objects below that field
  */
 record Finding(long heapBytes, String holder, long bytes, List<Step> path) {
     private static final Gson JSON = new Gson();
@@ -35,7 +35,7 @@ record Finding(long heapBytes, String holder, long bytes, List<Step> path) {
     private static final Pattern PACKAGE = Pattern.compile("\\b(?:[a-z_]\\w*+\\.)++");
     private static final Pattern SEPARATOR_OR_CONTROL = Pattern.compile("[,;\\p{C}]");
 
-    /** One line of the path. {@link #GAP} stands for several. */
+    /** One step in the chain of references to the suspected leak. {@link #GAP} stands for several omitted steps. */
     record Step(int percent, long objects, String reference, String className, boolean isSuspect) {
         static final Step GAP = new Step(0, 0, "", "", false);
 
@@ -91,7 +91,8 @@ record Finding(long heapBytes, String holder, long bytes, List<Step> path) {
         try {
             return Optional.ofNullable(JSON.fromJson(json, Finding.class));
         } catch (RuntimeException malformed) {
-            // Gson also wraps what a constructor throws for a missing part.
+            // Also catches the exception of a constructor for a missing JSON field, which Gson wraps in a
+            // RuntimeException.
             return Optional.empty();
         }
     }

@@ -18,8 +18,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Finds the directories and secrets of the backup units. {@code hosts.sh} changes these as root, so it is given only
- * paths that the services cannot redirect. Not thread-safe.
+ * Finds the directories and secret files of the backup units. {@code hosts.sh} changes these as root, so only paths are reported that
+ * the services' user cannot redirect, for example with a symbolic link. Not thread-safe.
  */
 final class Backups {
     private final Layout layout;
@@ -72,7 +72,7 @@ final class Backups {
                     + " (expected: parent directories and links that only root can change); use chown and chmod, or move"
                     + " the backups");
         } else if (unit.isAdapted() && Files.notExists(directory, LinkOption.NOFOLLOW_LINKS)) {
-            // The script has written the manifest, and has yet to create the directory.
+            // An interrupted run of hosts.sh has rewritten the manifest, but has not created the directory yet.
             addDirectory(unit, directory);
         } else if (!Files.isDirectory(directory)) {
             report.problem(subject + " does not exist (expected: a directory); create it");
@@ -126,7 +126,7 @@ final class Backups {
                     addSecret(file.toRealPath(), option.equals("token-file"));
                 }
             } catch (NoSuchFileException removed) {
-                // An earlier run of the script has removed it.
+                // An earlier run of hosts.sh has removed the secret file.
             }
         }
     }
@@ -148,8 +148,8 @@ final class Backups {
     }
 
     /**
-     * The command in the unit's saved former manifest. After an interrupted conversion, only that names the secrets
-     * still to be replaced.
+     * Returns the command in the unit's manifest from before the conversion, which was saved beside the new one. After an interrupted
+     * conversion, only that command names the secrets that are still to be replaced.
      */
     private Optional<MusterCall> formerCall(UnitToConvert unit) throws IOException {
         Path old = ManifestRewrite.formerFile(unit.file());

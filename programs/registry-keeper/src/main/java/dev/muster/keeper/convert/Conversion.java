@@ -17,8 +17,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * {@code muster keeper convert}, which {@code hosts.sh setup} runs as root. Its arguments and the keys of its output
- * must not change. All commands can be repeated in each state of an interrupted conversion. Not thread-safe.
+ * {@code muster keeper convert}, which {@code hosts.sh setup} runs as root to convert a host to separate users for node, backups and
+ * services. Its arguments and the keys of its output must not change. All commands can be repeated in each state of an interrupted
+ * conversion. Below are the commands, and then the lines of the output. Not thread-safe.
  *
  * <pre>
  * start                            changes nothing; tests that keeper, node and backups can start with this release
@@ -36,7 +37,10 @@ import java.util.stream.Collectors;
  */
 public final class Conversion {
     private static final String USAGE = "usage: muster keeper convert start|check|adapt [--resumed] [--insecure]";
-    /** The options of the form {@code --NAME=VALUE}. The variables of systemd are the output of {@code systemctl show-environment}, or "-". */
+    /**
+     * The options of the form {@code --NAME=VALUE}, with their defaults. The value of {@code --systemd-variables} is the output of
+     * {@code systemctl show-environment}, or "-" to read that from standard input.
+     */
     private static final Map<String, String> DEFAULTS = Map.of(
             "--root",
             "/",

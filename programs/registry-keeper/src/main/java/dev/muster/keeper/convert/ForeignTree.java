@@ -32,7 +32,7 @@ final class ForeignTree implements Closeable {
         this.stream = stream;
     }
 
-    /** Opens a directory whose path that user does not control. */
+    /** Opens a directory. The other user may control its content, but must not be able to change the path that leads to it. */
     @SuppressWarnings("StreamResourceLeak") // Justification: the result owns the stream.
     static ForeignTree open(Path directory) throws IOException {
         DirectoryStream<Path> stream = Files.newDirectoryStream(directory.resolve(SELF));

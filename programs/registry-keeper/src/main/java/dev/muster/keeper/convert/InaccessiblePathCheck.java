@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Reports the units that name a file to which they will have no access. Not thread-safe. */
+/** Reports the units whose manifest names a file that they cannot access after the host's conversion to separate users. Not thread-safe. */
 final class InaccessiblePathCheck {
     private static final String APPLY = ", and run 'muster keeper apply'";
 
@@ -64,8 +64,8 @@ final class InaccessiblePathCheck {
             case TLS_VARIABLES ->
                 unless(unit.newUser().isPresent(), path + ", which names the key of the keeper" + ownCertificate(unit));
             case BACKUP_KEY -> Optional.of(secretOfBackups(unit, path));
-            // Harmless as an environment-file, which the keeper reads for the unit, and without TLS, where the file
-            // keeps its mode.
+            // The file is harmless in two cases: as an environment-file, because the keeper reads it for the unit, and
+            // without TLS, because the conversion then leaves its mode unchanged.
             case VARIABLES ->
                 unless(
                         !hasTls || key.equals("environment-file"),

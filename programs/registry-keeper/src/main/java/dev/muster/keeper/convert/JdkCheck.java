@@ -62,7 +62,10 @@ final class JdkCheck {
         }
     }
 
-    /** Names the JDKs that the launcher skips, because it may take an older one in their place. */
+    /**
+     * Warns about the installed JDKs that the launcher skips because a user other than root can change them. The launcher may use an
+     * older JDK in their place.
+     */
     void noteSkippedJdks() {
         for (String directory : List.of("usr/lib/jvm", "opt")) {
             try (Stream<Path> entries = Files.list(layout.root().resolve(directory))) {
@@ -77,8 +80,8 @@ final class JdkCheck {
     }
 
     /**
-     * The user for the test of a unit. The manifest may choose it only if nobody but root can change that file, because
-     * the test runs what its variables name.
+     * Returns the user as which the launcher is tested for a unit. The manifest's {@code user} applies only if nobody but root can
+     * change the manifest file, because the test runs the programs that the manifest's variables name.
      */
     private String userOf(UnitToConvert unit) {
         return unit.manifest()

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  *
  * @param keeperFiles the key and the token file of the keeper
  * @param keeperHasSecret also true for a token in a variable, which the keeper's user can read in {@code /proc}
- * @param nodeSettings the configuration file of a node that something else may run on this host
+ * @param nodeSettings the configuration file of a node that may run on this host without being a unit of the keeper
  */
 public record KeyExposure(List<Path> keeperFiles, boolean keeperHasSecret, Path nodeSettings) {
     private static final int MAX_NAMED_UNITS = 5;

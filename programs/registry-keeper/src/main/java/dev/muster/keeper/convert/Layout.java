@@ -97,8 +97,8 @@ record Layout(
     }
 
     /**
-     * Whether {@link #controlOf} objects only because of a file mode. That is inconclusive, because group membership is
-     * not checked.
+     * Whether {@link #controlOf} considers the path redirectable only because of a file mode, and not because the services' user owns
+     * a part of it. That result is inconclusive, because group membership is not checked.
      */
     boolean isOnlyShared(ResolvedPath path) {
         return controlOf(path).equals(path.controlBy(NO_USER));

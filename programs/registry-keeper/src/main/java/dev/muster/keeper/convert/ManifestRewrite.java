@@ -20,9 +20,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The manifest of a node or backup for the new layout. Immutable.
+ * The manifest of a node or backup unit, rewritten for a host with separate users. Immutable.
  *
- * @param result the same as that of {@code unit} if nothing has to change
+ * @param result the unit with the rewritten manifest; the same as {@code unit} if nothing has to change
  */
 record ManifestRewrite(UnitToConvert unit, UnitToConvert result) {
     private static final String ENVIRONMENT = "environment";
@@ -32,7 +32,7 @@ record ManifestRewrite(UnitToConvert unit, UnitToConvert result) {
     /**
      * Computes the new text, and parses it again.
      *
-     * @param keepsCredentials whether the cluster has no certificates
+     * @param keepsCredentials whether a backup unit keeps its present credentials, as it does in a cluster without certificates
      * @throws IOException with the reason why the manifest cannot be rewritten
      */
     static ManifestRewrite of(UnitToConvert unit, Layout layout, boolean keepsCredentials) throws IOException {

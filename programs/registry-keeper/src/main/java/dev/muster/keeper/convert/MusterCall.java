@@ -67,7 +67,10 @@ record MusterCall(Path folder, List<String> words, Map<String, String> options, 
                 && List.of("run", "follow").contains(words.get(1));
     }
 
-    /** The file of an option such as {@code token-file}, or else of its variable. */
+    /**
+     * Returns the file that an option such as {@code token-file} names, or else the matching variable, such as
+     * {@code MUSTER_TOKEN_FILE}.
+     */
     Optional<Path> file(String option) {
         String variable = "MUSTER_" + option.toUpperCase(Locale.ROOT).replace('-', '_');
         return Optional.of(options.getOrDefault("--" + option, variables.getOrDefault(variable, "")))

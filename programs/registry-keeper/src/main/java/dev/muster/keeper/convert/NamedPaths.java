@@ -29,7 +29,7 @@ final class NamedPaths {
         this.call = call;
     }
 
-    /** Returns each path with the key that names it first. */
+    /** Returns each path that the unit names, mapped to the manifest key or variable in which it first appears. */
     static Map<Path, String> of(UnitToConvert unit) {
         Manifest manifest = unit.manifest();
         NamedPaths paths = new NamedPaths(unit.call());

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Divides the data directory of the node, which was also the home of the services, between the two. Stateless. */
+/**
+ * Checks the node's data directory for the conversion to separate users. That directory was also the home directory of the services'
+ * user, so this class decides which entries belong to the node and which to the services. Stateless.
+ */
 final class NodeData {
     /** The entries that belong to the node, as listed in {@code docs/reference/files-and-ports.md}. */
     static final Set<String> ENTRIES = Set.of(
@@ -63,7 +66,10 @@ final class NodeData {
         }
     }
 
-    /** Reports the entries of the services, and returns those of the node. */
+    /**
+     * Returns the entries that belong to the node. Reports other hidden entries as belonging to the services, and all remaining
+     * entries as problems.
+     */
     private static List<Path> divide(List<Path> names, Layout layout, Report report) {
         List<Path> ofNode = new ArrayList<>();
         for (Path entry : names) {

@@ -14,7 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Where a node has its secrets. A value is empty if the settings lack it, or if their file is not trusted. Immutable.
+ * The paths at which a node has its secrets. A path is empty if the node's settings lack it, or if the configuration file is not
+ * trusted. Immutable.
  *
  * @param data the data directory, which has the file {@code operator-token}
  */

@@ -30,7 +30,7 @@ final class NonRootWriteCheck {
         }
     }
 
-    /** Examines the same files of a JDK as the launcher does in its search. */
+    /** Explains how a user other than root can change a JDK. Examines the same files as the launcher does when it searches for a JDK. */
     static Optional<String> ofJdk(Path home) {
         return of(home).or(() -> Stream.of("bin", "conf", "lib", "release")
                 .map(home::resolve)
