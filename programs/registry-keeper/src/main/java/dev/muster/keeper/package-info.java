@@ -14,7 +14,8 @@
  * {@code unit.replacement} (the steps of a replacement). The package {@code rollout} has what concerns all units of the
  * host.
  *
- * <p><b>The keeper stays after a shutdown.</b> An init system would restart a keeper that ends, and with it the units.
+ * <p><b>The keeper keeps running after it has shut down its units.</b> An init system would restart a keeper that ends,
+ * and with it the units.
  *
  * <p><b>The keeper is an instance,</b> {@code muster/keeper/HOST}. The registry reports its expiry and its return
  * ({@code KeeperEvents}). Its metadata has the {@code addresses} of the units with a process, for maintenance
@@ -25,10 +26,10 @@
  * <p>docs/reference/files-and-ports.md has the logs and the bundles. The other entries are:
  *
  * <ul>
- *   <li>{@code control}, {@code lock}: socket for commands; held by the running keeper.
+ *   <li>{@code control}, {@code lock}: the socket for commands, and the lock file that the running keeper holds.
  *   <li>{@code default-user}: the value of {@code --default-user}, for {@code keeper validate}.
- *   <li>{@code takeover-ID/}: what a takeover has not used. Until that is complete, {@code DATA.takeover} exists beside
- *       the directory.
+ *   <li>{@code takeover-ID/}: the old entries that a root keeper did not use when it took over the directory. Until the
+ *       takeover is complete, {@code DATA.takeover} exists beside the directory.
  *   <li>{@code units/}: for each unit its wanted state, grown sizes, manifest and running deployment, and its processes
  *       with their manifests, ports and registrations.
  *   <li>{@code caches/}: the cache directories of units that run as the keeper's user. Those of other users are in
@@ -36,8 +37,9 @@
  *   <li>{@code history/}: for each manifest its releases, with their texts.
  *   <li>{@code routes/}: for each proxy the last accepted and the last refused routes.
  *   <li>{@code log-links/}: a second link to the log of each running process, from which a deleted log is restored.
- *   <li>{@code incidents.log}, {@code incidents.old}, {@code incidents.sent}, {@code journal-name}: the journal, 1 MiB
- *       each, and how much of it the registry has.
+ *   <li>{@code incidents.log}, {@code incidents.old}, {@code incidents.sent}, {@code journal-name}: the two files of
+ *       the incident journal (up to 1 MiB each), the number of the last uploaded incident, and the journal's unique
+ *       name.
  * </ul>
  */
 @NullMarked

@@ -8,7 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Checks that a node or backup can run as its own user, and that the services cannot choose what it runs. Not thread-safe. */
+/**
+ * Checks that a registry node or backup unit can run as its own user, and that the user of the services cannot replace
+ * the programs and files that this unit uses. Not thread-safe.
+ */
 final class OwnUserCheck {
     private final Layout layout;
     private final UnitToConvert unit;

@@ -36,8 +36,8 @@ final class Report {
     }
 
     /**
-     * Adds a value on which the script acts. It must arrive unchanged, so a value that would need sanitizing is
-     * reported as a problem.
+     * Adds a line {@code KEY VALUE} on which {@code hosts.sh} acts. The value must arrive unchanged, so one that would
+     * need sanitizing is reported as a problem instead.
      */
     void fact(String key, String value) {
         if (value.equals(printable(value).strip())) {

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 /**
  * Finds the files that root runs or loads when it starts the keeper, and that another user can change. Not thread-safe.
  *
- * <p>It examines what the unit and the variables name. It does not read scripts, so it misses a foreign file that a script of root
- * runs.
+ * <p>Only the paths in the keeper's systemd unit and in its environment variables are examined. Scripts are not read,
+ * so an unsafe file is missed if only a script refers to it.
  */
 final class RootFiles {
     private static final List<String> COMMANDS =
@@ -67,9 +67,10 @@ final class RootFiles {
     }
 
     /**
-     * Returns a message for each foreign file, and for a command only its first one.
+     * Returns a message for each file that root uses and another user can change. For each command of the systemd unit,
+     * only the first such file is reported.
      *
-     * @param services the user of the services
+     * @param services the name of the user that the services run as
      */
     static List<String> findForeign(KeeperStart start, String services) {
         RootFiles files = new RootFiles(start, services);
@@ -98,8 +99,8 @@ final class RootFiles {
     }
 
     /**
-     * Checks the program of a command and its arguments. Root may run those as scripts, or follow a link in them when
-     * it changes a file.
+     * Checks the program of a command and the paths in its arguments. The arguments matter because root may run them as
+     * scripts, or follow a symbolic link in such a path when it changes a file.
      */
     private void examineCommand(Directive command) {
         List<String> words = QuotedWords.split(
@@ -121,7 +122,10 @@ final class RootFiles {
                 .limit(1);
     }
 
-    /** Whether root does nothing with the arguments of a command. A semicolon begins another command. */
+    /**
+     * Whether root neither runs nor changes the files in a command's arguments, because the program is a harmless one
+     * such as {@code ls}, or switches to another user. False if there is a semicolon, which begins another command.
+     */
     private static boolean ignoresArguments(List<String> words) {
         String program = words.get(0).substring(words.get(0).lastIndexOf('/') + 1);
         String option = words.size() > 2 ? words.get(1) : "";

@@ -20,8 +20,8 @@ final class RootKeeper {
     private RootKeeper() {}
 
     /**
-     * Whether the keeper runs as root without {@code --default-user}. Checks the running process, or else the files of
-     * the last one.
+     * Whether the keeper runs as root without {@code --default-user}. Checks the running keeper process or, if there is
+     * none, the files that the last keeper has left in the data directory.
      */
     static boolean lacksDefaultUser(Path data) {
         return pid(data).flatMap(RootKeeper::ofProcess).orElseGet(() -> ofFiles(data));

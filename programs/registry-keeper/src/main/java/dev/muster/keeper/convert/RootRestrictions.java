@@ -13,8 +13,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Reports the directives of the keeper's systemd unit that work while everything has one user, but keep a keeper of root from
- * starting its units as other users. Their meaning is that of systemd.exec(5). Not thread-safe.
+ * Reports the directives of the keeper's systemd unit that are harmless while keeper and units share one user, but
+ * prevent a keeper that runs as root from starting its units as other users. The directives are interpreted as in
+ * systemd.exec(5). Not thread-safe.
  */
 final class RootRestrictions {
     /** The drop-in with which {@code hosts.sh} makes the keeper root. */
@@ -94,8 +95,8 @@ final class RootRestrictions {
     }
 
     /**
-     * Applies one line of an allow list, or of a deny list if the line begins with a tilde. The first line decides whether all or none
-     * are allowed at the start.
+     * Applies one line of an allow list, or of a deny list if the line begins with a tilde. The first line also sets
+     * the initial state: a deny list starts with everything allowed, and an allow list with nothing.
      */
     private static void apply(
             Directive line,
@@ -135,8 +136,8 @@ final class RootRestrictions {
     }
 
     /**
-     * Reports drop-ins that would override the conversion's own, and for example leave a root keeper without a default
-     * user.
+     * Reports systemd drop-ins that would override the drop-in that the conversion installs. They could, for example,
+     * leave a root keeper without a default user.
      */
     private void examineLaterDropIns() {
         Stream<Directive> conflicting = Stream.of(
@@ -153,8 +154,8 @@ final class RootRestrictions {
     }
 
     /**
-     * Reports ProtectSystem=strict if the data directories would become read-only. Only until the conversion does
-     * StateDirectory make them writable.
+     * Reports ProtectSystem=strict if the data directories would become read-only. StateDirectory makes them writable
+     * before the conversion, but no longer afterwards.
      */
     private void examineWritablePaths(Layout layout) {
         List<Path> writable = unit.list("ReadWritePaths").stream()

@@ -21,8 +21,9 @@ final class StartCheck {
     }
 
     /**
-     * Checks a host that keeps its users. The foreign files of a keeper that already runs as root are only notes,
-     * because refusing the upgrade would not remove the risk. Root runs none of them for this check.
+     * Checks a host before an upgrade that does not change its users. If the keeper already runs as root, files that it
+     * uses and another user can change cause only warnings, because refusing the upgrade would not remove the risk.
+     * This check runs none of those files as root.
      */
     void beforeUpgrade(String host) {
         read().ifPresent(start -> {
@@ -36,7 +37,10 @@ final class StartCheck {
         });
     }
 
-    /** Checks a host whose keeper will run as root. Root runs the launcher only if no problem is known. */
+    /**
+     * Checks a host whose keeper will run as root. The launcher script is tested as root only if no problem has been
+     * found so far.
+     */
     void beforeConversion() {
         read().ifPresent(start -> {
             RootFiles.findForeign(start, layout.services()).forEach(report::problem);

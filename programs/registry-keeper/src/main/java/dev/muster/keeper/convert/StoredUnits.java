@@ -26,9 +26,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Compares the state of the keeper with the manifests, because the conversion would deploy each difference unattended.
- * That state is untrusted, because the services may have written it: it can only lead to reported problems, and none of
- * its content is printed. Not thread-safe.
+ * Reports differences between the keeper's stored unit states and the manifest files, because the conversion would
+ * deploy each difference unattended. The stored states are untrusted, because the services may have written them. So
+ * they can only lead to reported problems, and none of their content is printed. Not thread-safe.
  */
 final class StoredUnits {
     private static final Gson JSON = new Gson();
@@ -96,7 +96,8 @@ final class StoredUnits {
                             new String(ForeignFiles.readForUnit(path, MAX_BYTES), StandardCharsets.UTF_8))
                     .orElseThrow();
             UnitFile.Content content = JSON.fromJson(json, UnitFile.Content.class);
-            // Skip an adapted unit, which an interrupted conversion may have left in any state of its deployment.
+            // Skip a unit whose manifest already names its new user: an interrupted conversion may have left it in any
+            // state of its deployment.
             return unit.get().isAdapted() ? Optional.empty() : difference(content, unit.get());
         } catch (IOException | RuntimeException damaged) {
             return Optional.of(

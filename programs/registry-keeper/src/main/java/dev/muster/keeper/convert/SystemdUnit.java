@@ -109,7 +109,10 @@ record SystemdUnit(List<Path> files, List<Directive> directives) {
         return directives.stream().filter(each -> each.key().equals(key)).toList();
     }
 
-    /** Returns the assignments of a list that are in effect. An empty one removes those before it. */
+    /**
+     * Returns the assignments that are in effect for a key that takes a list. An empty assignment removes those before
+     * it.
+     */
     List<Directive> list(String key) {
         List<Directive> effective = new ArrayList<>();
         for (Directive directive : all(key)) {
@@ -122,7 +125,7 @@ record SystemdUnit(List<Path> files, List<Directive> directives) {
         return effective;
     }
 
-    /** Returns the assignment of a single value that is in effect. */
+    /** Returns the assignment that is in effect for a key that takes a single value. */
     Optional<Directive> last(String key) {
         return list(key).stream().reduce((earlier, later) -> later);
     }

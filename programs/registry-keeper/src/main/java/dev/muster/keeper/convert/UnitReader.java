@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Reads the manifests as the keeper of the new layout will, and reports those for which {@code keeper apply} would fail. Stateless. */
+/**
+ * Reads the manifests as the keeper will read them after the conversion to separate users, and reports those for which
+ * {@code keeper apply} would fail. Stateless.
+ */
 final class UnitReader {
     private UnitReader() {}
 

@@ -36,7 +36,7 @@ record UnitToConvert(Manifest manifest, Path file, MusterCall call, Optional<Str
         return newUser.equals(Optional.of(Layout.BACKUP_USER));
     }
 
-    /** Whether its file has the new user already. */
+    /** Whether the unit's manifest file already names {@code newUser} as its user. */
     boolean isAdapted() {
         return newUser.isPresent() && newUser.equals(manifest.launch().user());
     }

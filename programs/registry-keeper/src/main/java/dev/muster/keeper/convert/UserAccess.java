@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** What the modes of files allow a user other than root. ACLs are not examined. Immutable. */
+/** Determines from the permission bits which files a non-root user can access. ACLs are not examined. Immutable. */
 record UserAccess(int user, Set<Integer> groups) {
     static final int READ = 4;
     static final int EXECUTE = 1;
@@ -56,7 +56,10 @@ record UserAccess(int user, Set<Integer> groups) {
         }
     }
 
-    /** The first parent directory that the user cannot enter, or else the file if the user lacks these rights for it. */
+    /**
+     * Returns the path that denies the user access to a file: the first parent directory that the user cannot enter, or
+     * else the file itself if the user lacks these rights for it. Empty if the user has access.
+     */
     Optional<Path> obstacle(Path file, int rights) throws IOException {
         Path real = file.toRealPath();
         for (Path path : new Path[] {file.toAbsolutePath(), real}) {

@@ -70,7 +70,7 @@ final class BundleFolder {
         return folder.resolve(file + UNFINISHED);
     }
 
-    /** Renames a complete file to its final name, or deletes it. */
+    /** Renames the {@code .part} file to its final name if {@code keep} is set, and otherwise deletes it. */
     Part finish(String file, long bytes, boolean keep, String reason, long startNanos) {
         long millis = (System.nanoTime() - startNanos) / 1_000_000;
         try {

@@ -90,8 +90,8 @@ public final class Diagnostics {
             target.log().ifPresent(log -> add(write("log.txt", MAX_LOG_BYTES, out -> copyEnd(log, out))));
             target.newLog().ifPresent(log -> add(write("new-instance.log", MAX_LOG_BYTES, out -> copyStart(log, out))));
             target.texts().forEach(this::writeText);
-            // Start with a command that needs no garbage collection, because the first answer extends the JVM's
-            // deadline.
+            // Start with a command that needs no garbage collection and so answers soon. After the JVM's first answer,
+            // the keeper waits longer before it kills the JVM.
             writeCommandOutput("vm-flags.txt", "VM.flags", SLOW_TIMEOUT);
             writeCommandOutput(HISTOGRAM, "GC.class_histogram", SLOW_TIMEOUT);
             writeCommandOutput("threads.txt", "Thread.print -l", SLOW_TIMEOUT);

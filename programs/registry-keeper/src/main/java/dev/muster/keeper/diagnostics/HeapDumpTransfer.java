@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings a heap dump into a bundle, in whose folder only the keeper's user can write.
+ * Gets a heap dump into the folder of a diagnostics bundle, although only the keeper's user can write there.
  *
- * <p>A JVM of another user writes to a private folder within a temporary folder of the keeper, so the user cannot
+ * <p>A JVM of another user writes to a private folder within a temporary folder of the keeper, so that user cannot
  * replace any folder of the path. The file is moved out of the user's folder before it is checked and read. Stateless.
  */
 final class HeapDumpTransfer {

@@ -19,8 +19,9 @@ import org.slf4j.LoggerFactory;
  * truncates its log, so the guard remembers the last lines and appends them to {@code NAME.log.1}. A deleted or renamed
  * log still gets the output, so the guard keeps a second hard link and restores the name. Thread-safe.
  *
- * <p>The guard remembers 16 KiB, which includes the end of a crashed process. A renamed log gets its name back at the
- * next write of its process, unless something has written to a new file of that name.
+ * <p>The guard keeps the last 16 KiB of each log in memory, which includes the last output of a crashed process. A
+ * renamed log gets its name back at the next write of its process, unless something has written to a new file of that
+ * name.
  */
 public final class LogGuard {
     private static final Logger LOG = LoggerFactory.getLogger(LogGuard.class);
@@ -59,8 +60,8 @@ public final class LogGuard {
     }
 
     /**
-     * Renames a file to {@code NAME.old} if it belongs to this user, whose processes may still have it open. No supervised process may
-     * write to it.
+     * Renames a log and its rotated file to {@code NAME.old} if they belong to this user, whose processes may still
+     * have them open. The caller must ensure that no supervised process is writing to the log.
      */
     public synchronized void setAside(Path log, String user) throws IOException {
         for (Path file : List.of(log, older(log))) {
@@ -131,7 +132,10 @@ public final class LogGuard {
         }
     }
 
-    /** After a new file has taken the name of a log, the next write shows which of the two a process has open. */
+    /**
+     * Handles a log whose name now belongs to a new file. If the new file has been written to, it is guarded from now
+     * on. If instead the old file is still being written to, the old file gets its name back.
+     */
     private void followWriter(Path log) throws IOException {
         if (!isReplaced(log)) {
             return;

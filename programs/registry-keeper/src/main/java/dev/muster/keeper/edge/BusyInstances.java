@@ -11,12 +11,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The instances of this keeper that are down only because they answer slowly. A route that has no other instance uses
- * them, so that calls wait instead of failing. No I/O; not thread-safe.
+ * Tracks the busy instances of this keeper: those that are DOWN only because their readiness probes time out. A route
+ * that has no other instance uses them, so that calls wait instead of failing. No I/O; not thread-safe.
  *
  * <p>A busy unit leaves the route when another instance is up, when its probe fails in another way, and when it exits,
  * is stopped, is drained, has the weight 0 or is in maintenance. A restarted keeper does not know why a unit was not
- * ready. Until a probe shows more than a timeout, the unit counts as busy unless the route is already empty.
+ * ready. So until a probe fails for another reason than a timeout, the unit counts as busy unless the route is already
+ * empty.
  */
 final class BusyInstances {
     private Set<InstanceKey> busy = Set.of();
@@ -29,7 +30,10 @@ final class BusyInstances {
                 .collect(Collectors.toSet());
     }
 
-    /** The serving and the busy instances. A drain and maintenance show as DRAINING, and so exclude an instance. */
+    /**
+     * Returns the instances that are UP, and those that are DOWN only because their probes time out. An instance that
+     * is drained or in maintenance has the status DRAINING, and so is never included.
+     */
     List<ServiceInstance> withServing(ServiceSnapshot list) {
         return list.all().stream()
                 .filter(listed -> listed.status() == InstanceStatus.UP
@@ -41,8 +45,8 @@ final class BusyInstances {
         return switch (readiness) {
             case BUSY -> true;
             case POSSIBLY_BUSY -> hasUpstreams;
-            // Stay busy until the list shows the recovery or the successor. Any other DOWN of a ready unit was set by
-            // an operator.
+            // An instance that was slow and is ready again stays in the set until the registry lists its recovery or
+            // its successor. If a ready unit is DOWN and was not in the set, an operator has set that status.
             case READY -> listed.status() == InstanceStatus.DOWN && busy.contains(listed.key());
             case UNAVAILABLE -> false;
         };

@@ -6,7 +6,9 @@ public enum Readiness {
     READY,
     /** The instance was ready, and each failure of its readiness probe since then was a timeout. */
     BUSY,
-    /** The previous keeper found it not ready, and this keeper has seen no failure other than timeouts. */
+    /**
+     * The previous keeper process found the instance not ready, and since then its probes have failed only by timeout.
+     */
     POSSIBLY_BUSY,
     /** The instance is starting, fails its probe other than by timeout, hangs, drains or has exited. */
     UNAVAILABLE

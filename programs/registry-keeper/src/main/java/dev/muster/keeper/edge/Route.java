@@ -50,7 +50,10 @@ final class Route {
     private Optional<String> acceptedText;
     private Instant confirmedAt;
     private Instant savedConfirmation;
-    /** The upstreams in the accepted text, as far as this keeper process knows them. */
+    /**
+     * The upstreams in the file content that the proxy's check last accepted. Empty until a check has passed in this
+     * keeper process.
+     */
     private Set<Upstream> proven = Set.of();
 
     private boolean checkRequired;
@@ -64,8 +67,8 @@ final class Route {
     /** The deadline of the wait for this keeper's own instances; null while the list lacks none of them. */
     private @Nullable Instant awaitsOwnUntil;
 
-    // The revisions of the lists that were last read, that the check has dealt with, and that the proxy has had time to
-    // load.
+    // Three revisions of the service's instance list: the one last read, the last one that needs no further check by
+    // the proxy, and the last one that the proxy has had time to load.
     private long readRevision;
     private long handledRevision;
     private long activeRevision;
@@ -128,7 +131,10 @@ final class Route {
         return now.isBefore(awaitsOwnUntil);
     }
 
-    /** The upstreams to check now; empty if the proxy's file contains them or the check has just rejected them. */
+    /**
+     * Returns the upstreams that the proxy's check has to validate now. Empty if the proxy's file already contains
+     * them, or if the check has recently rejected them.
+     */
     Optional<List<Upstream>> pendingUpstreams(Map<InstanceKey, Readiness> own, Instant now) {
         Optional<ServiceSnapshot> list = view.flatMap(ServiceView::current);
         list.ifPresent(snapshot -> readRevision = snapshot.position().revision());
@@ -163,8 +169,8 @@ final class Route {
     }
 
     /**
-     * Marks the list from the last {@link #pendingUpstreams} as handled. Its revision becomes active after
-     * {@link #RELOAD_TIME}.
+     * Records that the instance list last read by {@link #pendingUpstreams} needs no further check. The proxy is
+     * assumed to have loaded that revision after {@link #RELOAD_TIME}.
      */
     void handled(Instant now) {
         if (!now.isBefore(activeAt)) {
@@ -176,7 +182,7 @@ final class Route {
         }
     }
 
-    /** Whether the proxy's file may have instances of this service. */
+    /** Whether this route leads to the service of this instance, so that the proxy's file may contain the instance. */
     boolean leadsTo(InstanceKey instance) {
         return definition.service().equals(instance.service())
                 && view.map(live -> live.namespace().equals(instance.namespace()))
@@ -188,12 +194,15 @@ final class Route {
         return view.isPresent() && activeRevision >= revision;
     }
 
-    /** Whether waiting for the file is over: it was accepted, the check has rejected it, or there is no registry. */
+    /**
+     * Whether the proxy's start need not wait for this file any longer: the check has accepted or rejected its content,
+     * or there is no registry.
+     */
     boolean isWritten() {
         return view.isEmpty() || acceptedText.isPresent() || lastRejected.isPresent();
     }
 
-    /** Why the file does not show this instance as the list does; empty if it does. */
+    /** Why the proxy's file does not reflect what the registry lists for this instance; empty if it does. */
     Optional<String> problemWith(InstanceKey instance) {
         boolean isAffected = !rejectionReason.isEmpty()
                 || leftOut.keySet().stream().anyMatch(upstream -> upstream.id().equals(instance.id()));
@@ -215,7 +224,7 @@ final class Route {
         }
     }
 
-    /** The last time at which the live view was known to be current; the epoch if its age is unknown. */
+    /** The last time at which the live view was known to be current; {@link Instant#EPOCH} if its age is unknown. */
     Instant confirmedAt(Instant now) {
         Duration age = view.orElseThrow().age();
         return age.compareTo(Duration.between(Instant.EPOCH, now)) > 0 ? Instant.EPOCH : now.minus(age);

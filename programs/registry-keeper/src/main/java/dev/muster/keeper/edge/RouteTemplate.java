@@ -44,7 +44,10 @@ public final class RouteTemplate {
         this.text = text;
     }
 
-    /** Reads a file, or returns {@link #NGINX} without one. The file may have changed since its manifest was checked. */
+    /**
+     * Reads a template file, or returns the {@link #NGINX} template if no file is given. The file may have changed
+     * since its manifest was validated.
+     */
     static RouteTemplate read(Optional<Path> file) throws IOException {
         if (file.isEmpty()) {
             return new RouteTemplate(NGINX);

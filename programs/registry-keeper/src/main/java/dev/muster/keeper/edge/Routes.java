@@ -45,7 +45,10 @@ public final class Routes implements AutoCloseable {
     private final Executor workers;
     private final Executor loop;
 
-    /** Initially true: a proxy that does not run yet may be unable to start with the present files, so they are checked. */
+    /**
+     * Whether the proxy was running at the last tick. Initially true, so that a proxy that does not run yet is treated
+     * like one that has just stopped: its files are checked, because it may be unable to start with them.
+     */
     private boolean wasRunning = true;
 
     private boolean busy;
@@ -66,7 +69,10 @@ public final class Routes implements AutoCloseable {
         /** Whether a proxy process is running and has to reload changed files. */
         boolean isRunning();
 
-        /** Whether the list lacks a ready unit whose registration by this keeper is on its way. */
+        /**
+         * Whether this instance list lacks a ready unit of this keeper, because the unit's registration is still in
+         * progress.
+         */
         boolean lacksOwnInstance(ServiceSnapshot list);
 
         /** The instances that this keeper registers. */
@@ -173,7 +179,7 @@ public final class Routes implements AutoCloseable {
         return activeTo(instance).anyMatch(route -> !route.hasHandled(revision));
     }
 
-    /** Why the running proxy does not follow the list for this instance; empty if it does. */
+    /** Why the running proxy does not reflect what the registry lists for this instance; empty if it does. */
     public Optional<String> problemWith(InstanceKey instance) {
         int exitCode = reloadExitCode;
         return activeTo(instance)

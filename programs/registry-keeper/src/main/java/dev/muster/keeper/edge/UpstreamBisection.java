@@ -12,10 +12,11 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Finds the upstreams that the proxy's check rejects. A proxy rejects a whole configuration if it cannot resolve a single
- * host name. The trial therefore bisects the new upstreams: it needs few checks for hundreds of upstreams.
+ * Finds the upstreams that the proxy's check rejects. A proxy rejects a whole configuration if it cannot resolve a
+ * single host name. This class therefore bisects the new upstreams, which needs few checks even for hundreds of them.
  *
- * <p>Serves one route. The files of the other routes must not change during the trial. Confined to one thread.
+ * <p>An instance handles one route. The files of the other routes must not change during the search. Confined to one
+ * thread.
  */
 final class UpstreamBisection {
     /** A check that resolves names may block on each of them. Upstreams not tried before the timeout are left out. */

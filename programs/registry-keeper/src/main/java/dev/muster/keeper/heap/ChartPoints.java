@@ -16,8 +16,8 @@ public final class ChartPoints {
     /**
      * Returns {@code SECONDS_BEFORE_THE_LAST:PERCENT} for evenly spaced times, separated by commas.
      *
-     * @param samples the oldest one first
-     * @param level 1 at the maximum
+     * @param samples the measurements, oldest first
+     * @param level returns the value of a sample as a fraction, where 1 is 100%
      */
     public static <T> String of(List<T> samples, ToLongFunction<T> millis, ToDoubleFunction<T> level) {
         if (samples.isEmpty()) {

@@ -12,8 +12,8 @@ import java.util.regex.Matcher;
 /** The number of objects of each class in the first lines of a histogram. Immutable. */
 public final class ClassCounts {
     /**
-     * A class is a candidate only if its growth is at least that of the fastest class divided by this. A slower one
-     * would mislead.
+     * A class can be reported as growing only if its growth is at least that of the fastest-growing class divided by
+     * this number. Naming a class that grows more slowly would mislead.
      */
     private static final int MAX_LAG = 10;
 

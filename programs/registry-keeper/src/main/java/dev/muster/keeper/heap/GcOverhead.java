@@ -9,7 +9,10 @@ import java.util.Optional;
 public final class GcOverhead {
     private static final int MAX_SAMPLES = 120;
 
-    /** The amount of futile collection that counts as a memory error. */
+    /**
+     * The thresholds from which full collections count as a memory error: the minimum period in milliseconds, number of
+     * collections, and percentage of the period spent in pauses.
+     */
     public enum Limit {
         /** The limit for a JVM that shows no other sign of a failure. */
         RUNNING(10_000, 5, 80),

@@ -42,7 +42,8 @@ public final class HeapHistory {
     }
 
     /**
-     * The full collections of the last 30 s, or all of them if the history is shorter; empty if the collector has none.
+     * The number of full collections in the last 30 s, or since the JVM's start if the history is shorter. Empty
+     * without samples, and for ZGC and Shenandoah.
      */
     public OptionalLong recentFullCollections() {
         HeapSample last = recent.peekLast();
@@ -55,7 +56,9 @@ public final class HeapHistory {
                         .orElse(0L));
     }
 
-    /** A short text such as {@code heap of 128 MB: 40% 60 s ago, 81% now}; empty without samples. */
+    /**
+     * A short text such as {@code heap of 128 MB after collections: 40% (60 s ago), 81% (now)}; empty without samples.
+     */
     public String summary() {
         HeapSample last = recent.peekLast();
         if (last == null) {
@@ -71,12 +74,17 @@ public final class HeapHistory {
                 .collect(Collectors.joining(", ", "heap of " + (last.max() >> 20) + " MB after collections: ", ""));
     }
 
-    /** See {@link ChartPoints}. */
+    /**
+     * The heap usage over time as {@code SECONDS_BEFORE_THE_LAST:PERCENT} pairs for a chart; see {@link ChartPoints}.
+     */
     public String points() {
         return ChartPoints.of(samples().toList(), HeapSample::millis, HeapSample::level);
     }
 
-    /** All samples as CSV. {@code now} and {@code nowMillis} are the same moment on both clocks. */
+    /**
+     * All samples as CSV. {@code now} and {@code nowMillis} are the same moment on the wall clock and on the monotonic
+     * clock of the samples.
+     */
     public String table(Instant now, long nowMillis) {
         return samples()
                 .map(sample -> now.minusMillis(nowMillis - sample.millis()).truncatedTo(ChronoUnit.MILLIS) + ","

@@ -65,8 +65,8 @@ public record HeapSample(
                 };
         // Eden is full at each collection. The allocation between the last two collections shows how much was free.
         long allocated = counters.applyAsLong("tlab.alloc") * Long.BYTES;
-        // tlab.alloc keeps its old value if nothing was allocated. With Serial, that case shows as live data in a
-        // survivor space.
+        // tlab.alloc keeps its old value if nothing was allocated, so it misses a completely full heap. With the Serial
+        // collector, that case is recognized by live data in a survivor space.
         boolean littleFreed = allocated < LITTLE_ALLOCATION * max || (policy.equals("Copy:MSC") && survivors > 0);
         boolean exhausted = switch (collector) {
             case G1 -> retained >= FULL * max;

@@ -6,19 +6,20 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether live data is about to fill a heap. The counters cannot tell live data from old garbage or soft
- * references, so they only determine when a class histogram is worth its pause. The histograms decide. All levels are
- * fractions of the maximum heap size. Not thread-safe.
+ * Decides whether live data is about to fill a heap. The JVM's performance counters cannot tell live data from old
+ * garbage or soft references, so they only determine when a class histogram is worth its pause. The histograms decide.
+ * All levels are fractions of the maximum heap size. Not thread-safe.
  *
  * <p>While the data does not grow, the interval between histograms doubles, up to ten minutes. Under load, a histogram
  * includes a few percent of garbage. A cache with more than 2% of the heap behind each soft reference looks like a
- * leak. A leak beside a cache that fills the heap with soft references is seen only at its error.
+ * leak. A leak beside a cache that fills the heap with soft references is detected only when it causes an
+ * OutOfMemoryError.
  */
 public final class LeakDetector {
     private static final double SUSPICIOUS = 0.65;
     /**
-     * The level from which a fast leak is reported. For a leak that fills the heap in two minutes this leaves 20 s,
-     * although G1 may fail at 91% if the objects are large.
+     * The heap usage from which a fast leak is reported. For a leak that fills the heap in two minutes, this leaves
+     * 20 s until the error, even if G1 fails at 91%, as it may with large objects.
      */
     private static final double NEARLY_FULL = 0.77;
 
@@ -29,7 +30,10 @@ public final class LeakDetector {
     private static final double BEYOND_CACHES = 0.88;
 
     private static final double FULL = 0.90;
-    /** The space that G1 normally loses between objects. Only a greater loss counts like live data. */
+    /**
+     * The fraction of the heap that G1 normally wastes in gaps between objects. Only waste beyond this is counted as
+     * live data.
+     */
     private static final double NORMAL_WASTE = 0.05;
 
     private static final double GROWTH = 0.01;
@@ -43,8 +47,9 @@ public final class LeakDetector {
 
     private static final int SLOW_RISES = 3;
     /**
-     * How many growths with new soft references are tolerated for each one without. The number of soft references also
-     * varies without a cache, so it rises in about half of the measurements.
+     * How many measurements with growth that new soft references can explain are tolerated for each one with growth
+     * that they cannot explain, when deciding on a slow leak. Some must be tolerated, because the number of soft
+     * references varies even without a cache, and so rises in about half of the measurements.
      */
     private static final int MAX_SOFT_RISES_PER_RISE = 2;
 
@@ -54,8 +59,9 @@ public final class LeakDetector {
     private static final long MAX_BACKOFF_MILLIS = 600_000;
     private static final int GAP_PER_PAUSE = 10;
     /**
-     * Minimum interval between histograms, in pause lengths, while {@link PauseLimit} applies and data grows. A leak
-     * would outrun a longer one.
+     * Minimum interval between histograms, as a multiple of the last pause, while the pauses are long (see
+     * {@link PauseLimit}) and the live data grows. With a longer interval, a leak could fill the heap before the next
+     * histogram.
      */
     private static final int GAP_PER_LIMITED_PAUSE = 2;
 
@@ -108,7 +114,8 @@ public final class LeakDetector {
             fullCollections = sample.fullCollections();
         }
         boolean due = sample.millis() >= followUp;
-        // Also allow a histogram after a full collection of the JVM itself, because it has such pauses anyway.
+        // Also allow a histogram if the JVM has run a full collection by itself, because such a JVM has long pauses
+        // anyway.
         boolean affordable = pauses.allows(sample, due) || sample.fullCollections() > fullCollections;
         return affordable && sample.millis() >= notBefore && (sample.level() >= trigger || due);
     }
@@ -142,7 +149,10 @@ public final class LeakDetector {
         }
     }
 
-    /** The leak, from its detection until the heap shrinks, or until data that might level off has slowed down. */
+    /**
+     * The detected leak, if any. It is withdrawn when the heap usage shrinks, or when growth that could be a filling
+     * cache has slowed down.
+     */
     public Optional<Leak> leak() {
         return leak;
     }
@@ -167,7 +177,10 @@ public final class LeakDetector {
         return new Measurement(after.millis(), live, level, histogram.softReferences());
     }
 
-    /** Returns the time until the next histogram, at least that for a growth by {@code step}; empty without growth. */
+    /**
+     * Updates the leak detection with a new measurement, and returns the milliseconds until the next histogram; empty
+     * if the live data has not grown. The delay is at least the time in which the data would grow by {@code step}.
+     */
     private OptionalLong judge(Measurement now, double step) {
         forgetIfShrunk(now.live());
         Measurement before = peak;

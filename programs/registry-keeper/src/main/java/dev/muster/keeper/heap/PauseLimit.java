@@ -5,15 +5,17 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Limits the histograms of a heap in which they cause long pauses. Each one needs a new high-water mark, either of the
- * counters or of the live data in the previous histogram. The marks never fall, so the pauses end for a JVM whose data
- * stays within any bound. All levels are fractions of the maximum heap size. Not thread-safe.
+ * Limits how often class histograms are taken of a heap for which they cause long pauses. Each such histogram requires
+ * a new high-water mark, either of the heap usage in the performance counters or of the live data in the previous
+ * histogram. The marks never fall, so the pauses end for a JVM whose data is bounded. All levels are fractions of the
+ * maximum heap size. Not thread-safe.
  *
  * <p>The pause grows with the number of live objects. Above 1 GiB, or after a pause of more than 3 s, a heap is
- * measured only while it is fuller than at all earlier measurements, and after full collections of its own. So a
- * healthy JVM has a few pauses while its heap fills for the first time, and after a restart of the keeper. A steady
- * cache has two. A busy JVM with full collections of its own keeps being measured, at intervals that grow to ten
- * minutes. In a heap that was once very full, also with old garbage, a later leak is seen only above that level.
+ * measured only while it is fuller than at all earlier measurements, and after full collections that the JVM has
+ * started itself. So a healthy JVM has a few pauses while its heap fills for the first time, and after a restart of the
+ * keeper. A JVM with a cache of constant size has two pauses. A JVM under load that runs full collections by itself
+ * keeps being measured, at intervals that grow to ten minutes. In a heap that was once very full, even if only with
+ * garbage, a later leak is detected only above that level.
  *
  * <p>A leak that filled 2 GB in about two minutes took three pauses, and was reported 33 s (JDK 17) and 37 s (JDK 25)
  * before its error.
@@ -54,7 +56,10 @@ final class PauseLimit {
         return lastPauseMillis > MAX_PAUSE_MILLIS || sample.max() > MAX_HEAP_BYTES;
     }
 
-    /** Whether a histogram may be taken now. {@code followUp} says that the previous one has called for it. */
+    /**
+     * Whether a histogram may be taken now. {@code followUp} is true if the result of the previous histogram has
+     * scheduled this one.
+     */
     boolean allows(HeapSample sample, boolean followUp) {
         return !applies(sample) || (!forbidsAll(sample) && ((followUp && mayFollowUp) || floor() >= requiredFloor));
     }
@@ -68,7 +73,10 @@ final class PauseLimit {
         requiredFloor = Math.max(requiredFloor, Math.max(floor(), live) + step);
     }
 
-    /** The lowest recent level, which excludes the garbage that a busy JVM collects by itself. */
+    /**
+     * The lowest heap usage of the last 10 s. Taking the minimum excludes the garbage that a JVM under load collects by
+     * itself.
+     */
     private double floor() {
         return recent.stream().mapToDouble(HeapSample::level).min().orElse(0);
     }

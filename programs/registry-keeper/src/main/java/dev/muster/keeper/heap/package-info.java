@@ -10,14 +10,15 @@
  *       80% of at least 10 s.
  *   <li><b>The same at a hang or an exit</b> ({@code GcOverhead}): 3 full collections, 50% of 1 s.
  *   <li><b>Request a histogram</b> ({@code LeakDetector}): 65% retained and 2% more than before, or earlier growth
- *       predicts 77%; at least 4 s and ten pauses after the last one.
+ *       predicts 77%; the previous histogram is at least 4 s, and ten times its pause, in the past.
  *   <li><b>A histogram above 1 GiB or after a pause of 3 s</b> ({@code PauseLimit}): also needs a high-water mark: the
- *       lowest level of 10 s is 5% above all measured ones (15% after growth by soft references), or the last histogram
- *       had the most live data so far. While data grows, the interval is two pauses.
+ *       lowest heap usage of the last 10 s is 5% above that at all earlier histograms (15% after growth by soft
+ *       references), or the last histogram had the most live data so far. While data grows, the minimum interval is
+ *       twice the last pause.
  *   <li><b>The same above 8 GiB or after a pause of 10 s</b> ({@code PauseLimit}): needs a full collection of the JVM
  *       itself at 77%, which permits a histogram of any heap.
  *   <li><b>Growth</b> ({@code LeakDetector}): live data exceeds its peak by 1% of the heap, with less than one new soft
- *       reference for each 2%.
+ *       reference for each 2% of growth.
  *   <li><b>Leak</b> ({@code LeakDetector}): repeated growth by 5% in all, at no less than half the previous pace, 77%
  *       live, and full within 2 minutes; or 90% live and growth three times, in a row or in a third of the histograms
  *       with more data.

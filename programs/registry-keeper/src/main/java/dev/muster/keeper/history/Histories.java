@@ -64,9 +64,11 @@ public final class Histories implements AutoCloseable {
     /**
      * Records that all copies are serving with this manifest.
      *
-     * @param atLaunch the stamps of the files with which a copy has started; empty if they are unknown
-     * @param isDeployed whether a deployment has just started them. Otherwise they may run other files than the disk has now
-     * @param by who has asked for it
+     * @param atLaunch the {@code ProgramFiles} stamps (real path, size, modification time) from the start of a copy;
+     *     empty if they are unknown
+     * @param isDeployed whether a deployment has just started the copies. Otherwise the files on disk may have changed
+     *     since their start
+     * @param by who has requested the deployment
      */
     public void served(
             Manifest manifest, Map<String, String> atLaunch, boolean isDeployed, Attribution by, Instant now) {
@@ -78,7 +80,10 @@ public final class Histories implements AutoCloseable {
                                 release(history, manifest, atLaunch, now).by(by)));
     }
 
-    /** Returns who has deployed the release that has served last; empty if that is unknown, or its file has not been read yet. */
+    /**
+     * Returns who deployed the release that served last. Empty if that is unknown, or if the history file has not been
+     * read yet.
+     */
     public String lastDeployer(String name) {
         if (deployers.putIfAbsent(name, "") == null) {
             change(name, history -> history);

@@ -12,8 +12,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The releases of one manifest. The good ones form a stack: a deployment pushes its release, and a rollback withdraws all above its
- * target when it begins. So a second rollback goes further back, and an interrupted one chooses the same target again. Immutable.
+ * The release history of one manifest. The good releases, to which a rollback may return, form a stack: a deployment
+ * pushes its release, and a rollback begins by withdrawing all releases above its target. So a second rollback goes
+ * further back, and an interrupted one chooses the same target again. Immutable.
  *
  * @param releases the newest first
  * @param last the id of the release that all copies have served last; empty if there is none
@@ -22,8 +23,8 @@ public record History(List<Release> releases, String last) {
     public static final History EMPTY = new History(List.of(), "");
 
     /**
-     * The number of good releases that are kept, and of other ones. They are counted separately, so that failures evict
-     * no good release.
+     * The maximum number of good releases that are kept, and also of failed or withdrawn ones. The two groups are
+     * counted separately, so that failed deployments evict no good release.
      */
     static final int REMEMBERED = 10;
 
@@ -35,7 +36,10 @@ public record History(List<Release> releases, String last) {
         return releases.stream().filter(release -> release.id().equals(id)).findFirst();
     }
 
-    /** Returns the release of a manifest that is in force. A stopped unit can have one that has never served. */
+    /**
+     * Returns the recorded release that has served with the text of this manifest. If there is none, as can happen for
+     * a stopped unit, returns a new release that has never served.
+     */
     public Release releaseOf(Manifest manifest, Instant now) {
         return Stream.concat(find(last).stream(), releases.stream())
                 .filter(release -> release.hasServed()
@@ -62,7 +66,10 @@ public record History(List<Release> releases, String last) {
         return find(last).map(Release::deployedBy).orElse("");
     }
 
-    /** Records that a release serves. The replacement of a process by one of the same release keeps the deployer. */
+    /**
+     * Records that a release serves. If it also served last, so that only its processes were replaced, the recorded
+     * deployer does not change.
+     */
     History served(Release release) {
         boolean isSame = release.id().equals(last) && !lastDeployer().isEmpty();
         Release labelled = labelled(release);
@@ -71,7 +78,7 @@ public record History(List<Release> releases, String last) {
                 release.id());
     }
 
-    /** Gives a release without a label the one of its earlier deployment. */
+    /** If the release has no label, returns it with the label from its earlier deployment. */
     private Release labelled(Release release) {
         return release.label().isEmpty()
                 ? release.by(new Attribution(
@@ -81,8 +88,8 @@ public record History(List<Release> releases, String last) {
     }
 
     /**
-     * Records a failed deployment. The release that served last is not marked as failed merely because a further
-     * process of it fails.
+     * Records a failed deployment. The release that served last is not marked as failed merely because an attempt to
+     * deploy it again fails.
      */
     History failed(Release release, String reason) {
         return release.id().equals(last)

@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * @param id the id from the manifest key {@code release}, or else a digest of text and files
  * @param atMillis when it has last begun to serve, or has failed
  * @param text the whole manifest
- * @param files see {@link ReleaseFiles}
+ * @param files a fingerprint of each program file or directory, by path; see {@link ReleaseFiles}
  * @param cause why its deployment has failed; otherwise empty
  * @param deployedBy who has last deployed it; empty if unknown
  * @param label the name that a deployment has given it; empty if there is none
@@ -30,7 +30,9 @@ public record Release(
         String cause,
         String deployedBy,
         String label) {
-    /** Accepts the files of releases up to 0.7.0, which lack the last two components. */
+    /**
+     * Supplies defaults for history files of Muster 0.7.0 and older, which lack {@code deployedBy} and {@code label}.
+     */
     public Release {
         deployedBy = Objects.requireNonNullElse(deployedBy, "");
         label = Objects.requireNonNullElse(label, "");
@@ -82,7 +84,10 @@ public record Release(
         return new Attribution(deployedBy, label);
     }
 
-    /** Keeps the label if the attribution has none. */
+    /**
+     * Returns a copy with the deployer and the label of this attribution. If the attribution has no label, the present
+     * one is kept.
+     */
     Release by(Attribution attribution) {
         return new Release(
                 id,

@@ -20,11 +20,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Describes the files that a rollback needs, by path: with the key {@code release} all in the working directory, otherwise the
- * {@link ProgramFiles}. The programs of the system do not count, so that a new JDK prevents no rollback.
+ * Computes fingerprints of the files that a rollback needs, by path. If the manifest has the key {@code release}, these
+ * are all files in the working directory, and otherwise the {@link ProgramFiles}. System programs are left out, so that
+ * a new JDK prevents no rollback.
  *
- * <p>A description has size and modification time, but no content hash, because a command of the control socket has to
- * end within seconds. Stateless.
+ * <p>A fingerprint covers size and modification time, but no content hash, because a command of the control socket has
+ * to end within seconds. Stateless.
  */
 public final class ReleaseFiles {
     private static final Pattern SYSTEM = Pattern.compile("/(usr/)?s?bin/[^/]+|.*/bin/(java|node)");
@@ -36,8 +37,8 @@ public final class ReleaseFiles {
     private ReleaseFiles() {}
 
     /**
-     * Describes the files of a release. The stamps in {@code atLaunch} take precedence, because a program may be
-     * overwritten while its process starts.
+     * Returns the fingerprints of the files of a release, by path. Those in {@code atLaunch}, which were taken at the
+     * launch of the process, take precedence, because a program file may be overwritten while its process starts.
      */
     static Map<String, String> of(Manifest manifest, Map<String, String> atLaunch) {
         if (manifest.release().isPresent()) {

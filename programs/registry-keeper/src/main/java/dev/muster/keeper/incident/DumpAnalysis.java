@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 /** Finds what retains the memory in the heap dump of an archived incident. */
 @FunctionalInterface
 public interface DumpAnalysis {
-    /** The text and the fields of the incident that names the holder, or says why that is unknown. */
+    /** The text and the fields of the incident that names what retains the memory, or says why that is unknown. */
     record Report(String text, Map<String, String> fields) {}
 
     /**

@@ -184,8 +184,8 @@ public final class IncidentJournal implements AutoCloseable {
     }
 
     /**
-     * Reads the journal's name, or creates one if it is missing or damaged. After damage, an incident that was being
-     * uploaded may appear in the event log under both names.
+     * Reads the journal's name, or creates a new one if the name file is missing or damaged. In that case, an incident
+     * that was being uploaded may appear in the event log twice, with the old and the new journal name.
      */
     private static String readOrCreateName(Path path) throws IOException {
         Optional<String> value = readValue(path);

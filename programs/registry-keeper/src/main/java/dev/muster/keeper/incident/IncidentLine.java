@@ -12,7 +12,8 @@ import java.util.Set;
 
 /**
  * Encodes an incident as a line of the journal: JSON with a checksum. Release 0.1.0 crashes when it reads an unknown
- * type, so a later type is stored in an additional field, next to a type that release 0.1.0 knows. Stateless.
+ * type, so a type that was added later is stored in an additional field, and the regular field gets a type that release
+ * 0.1.0 knows. Stateless.
  */
 final class IncidentLine {
     private static final Gson JSON = new Gson();

@@ -93,7 +93,8 @@ public final class IncidentUploader implements AutoCloseable {
     private boolean upload(Incident incident) throws IOException {
         try {
             if (outcomeUnknown && isInEventLog(incident)) {
-                // The stored position may be older than several uploads, so the next line is searched for as well.
+                // Leave outcomeUnknown set, so that the next incident is searched for as well: the stored upload
+                // position may be several incidents behind.
                 journal.markUploaded(incident.number());
                 return true;
             }

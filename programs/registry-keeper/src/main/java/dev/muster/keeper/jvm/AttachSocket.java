@@ -83,8 +83,8 @@ final class AttachSocket {
     }
 
     /**
-     * Checks that the peer runs as the JVM's user, who could replace the socket with a link after {@link #path} has
-     * checked it.
+     * Checks that the process at the other end of the connection runs as the JVM's user. That user could replace the
+     * socket file with a link to another socket after {@link #path} has checked the file.
      */
     void checkPeer(SocketChannel channel) throws IOException {
         if (!UserIds.hasFewerRights(process.pid())) {

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
  */
 public final class CounterFile implements Closeable {
     /**
-     * Matches the writable mapping of the JVM's own file in {@code maps}. A stale file of an earlier process with this
-     * pid is not mapped.
+     * Matches the line of {@code /proc/PID/maps} with the JVM's writable mapping of its counter file. Finding the file
+     * this way excludes a stale file of an earlier process with the same pid, because that is not mapped.
      */
     private static final Pattern MAPPING = Pattern.compile("\\S+ rw-s [^/]*/(.*/hsperfdata_[^/]+/\\d+)");
 

@@ -59,8 +59,9 @@ public final class JvmFiles {
     }
 
     /**
-     * Opens a result of {@link #redirectedOutput} or {@link #openLogs}. With O_PATH, a process gets a descriptor for a
-     * file or device that it must not read. So root requires a descriptor for writing, and opens the file by its name.
+     * Opens a result of {@link #redirectedOutput} or {@link #openLogs}. With O_PATH, a process can hold a descriptor
+     * for a file or device that it is not allowed to read. So if the keeper is root and the process is not, the
+     * descriptor must be open for writing, and the file is opened by its name.
      */
     @SuppressWarnings("try") // The channel is used through /proc.
     public static RandomAccessFile openOutput(ProcessId process, Path descriptor) throws IOException {

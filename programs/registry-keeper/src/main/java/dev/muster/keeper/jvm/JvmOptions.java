@@ -48,7 +48,8 @@ public final class JvmOptions {
     }
 
     /**
-     * Reads the options from outside; empty if only the JVM can tell all of them.
+     * Reads the options from {@code /proc} and from argument files, without asking the JVM. Empty if they cannot be
+     * determined completely in this way.
      *
      * @param justStarted whether the JVM is known to be new, so that its files still have the content that it read
      */
@@ -62,7 +63,10 @@ public final class JvmOptions {
         return of(argv, environment, name -> readFile(process, name, justStarted));
     }
 
-    /** Parses the output of {@code VM.command_line}, which has no quotes: a value is split before " -". */
+    /**
+     * Parses the output of {@code VM.command_line}. That output has no quotes, so it is split before each " -", even
+     * within the value of an option.
+     */
     public static List<String> parseReported(String commandLine) {
         return commandLine
                 .lines()

@@ -16,10 +16,11 @@ import java.util.stream.Stream;
  * The JVMs that may be the program of a unit. The search descends only through shells and similar wrappers: a JVM that
  * a server or another JVM has started is a job of that program. Immutable.
  *
- * <p>A JVM below a script counts as the unit's program after 2 s, or if the script ends with its error. Of several
- * JVMs, the oldest is watched. The keeper also reads a file to which the script redirects the JVM's standard output.
+ * <p>A JVM below a script counts as the unit's program after 2 s, or earlier if the script exits after a memory error
+ * of that JVM. Of several JVMs, the oldest is watched. The keeper also reads a file to which the script redirects the
+ * JVM's standard output.
  *
- * @param jvms the root itself, or the JVMs below it, oldest first
+ * @param jvms the unit's own process (the root) if it is a JVM, or else the JVMs below it, oldest first
  * @param otherProgram whether the root is neither a JVM nor a wrapper
  */
 public record JvmSearch(List<ProcessId> jvms, boolean otherProgram) {

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 
 /**
  * Parses the counters of the garbage collector from version 2 of HotSpot's {@code hsperfdata} format. The input is not
- * trusted. Entries never move, so the parser keeps their positions until their number changes. Not thread-safe.
+ * trusted. Entries never move, so the parser caches their offsets until the number of entries changes. Not thread-safe.
  */
 public final class PerfData {
     private static final int MAGIC = 0xcafec0c0;

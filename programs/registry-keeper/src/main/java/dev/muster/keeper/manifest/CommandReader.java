@@ -31,7 +31,10 @@ final class CommandReader {
         return argv;
     }
 
-    /** A command that acts on the running process; empty if the key is missing or names a signal. */
+    /**
+     * Parses a command that acts on the running process, such as {@code stop} or {@code reload}. Empty if the key is
+     * missing or names a signal.
+     */
     List<String> control(Section top, String key) {
         List<String> argv = top.isText(key) ? List.of() : program(top, key);
         argv.forEach(argument -> checkVariables(top, key, argument.replace(Template.PID, "")));

@@ -27,7 +27,10 @@ public final class FilePermissionCheck {
 
     private FilePermissionCheck() {}
 
-    /** Reads a file that has passed the check. The owner of a higher directory cannot substitute another file meanwhile. */
+    /**
+     * Reads a file that has passed the check. If the keeper is root, it reads the file in such a way that the owner of
+     * an ancestor directory cannot substitute another file after the check.
+     */
     public static String read(Path file) throws IOException {
         if (!UserIds.keeperIsRoot()
                 || ResolvedPath.withContent(file).controlByOthers().isEmpty()) {

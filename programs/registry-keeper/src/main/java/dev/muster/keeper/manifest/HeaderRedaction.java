@@ -23,7 +23,10 @@ public final class HeaderRedaction {
         return PROBES.stream().anyMatch(probe -> key.startsWith(probe + ".headers."));
     }
 
-    /** The text of the file. Values are found by position, because YAML can escape or fold them. */
+    /**
+     * Returns the text of the manifest file with the values of probe headers masked. The values are located by their
+     * position and not by a text search, because YAML can escape or fold them.
+     */
     public static String textOf(Manifest manifest) {
         String text = manifest.source().text();
         StringBuilder shown = new StringBuilder(text);

@@ -12,11 +12,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Warns of a unit that listens only on loopback, but is listed under another name. Its probes pass, and calls from other hosts fail.
- * Stateless.
+ * Warns of a unit that listens only on loopback, but is registered with another host name or address. Its probes pass,
+ * but calls from other hosts fail. Stateless.
  *
- * <p>{@code apply} and {@code replace} judge by the sockets of all ready units. {@code validate} and
- * {@code apply --dry-run} see only usual settings, such as {@code HOST}, {@code --bind} and {@code --server.address}.
+ * <p>{@code apply} and {@code replace} examine the listening sockets of all ready units. {@code validate} and
+ * {@code apply --dry-run} examine only common settings in the manifest, such as {@code HOST}, {@code --bind} and
+ * {@code --server.address}.
  */
 public final class LoopbackAdvice {
     private static final Pattern LOOPBACK =
@@ -28,7 +29,7 @@ public final class LoopbackAdvice {
     private static final Pattern SETTING = Pattern.compile(
             "(?:^| )(?:(?:--|-D)server\\.address=|SERVER_ADDRESS=|HOST=|--host[= ]|--bind[= ]|-b )" + HOST);
 
-    /** An address with a port of the unit, but no URL. */
+    /** Matches <code>HOST:${port.NAME}</code> as an argument or a value, but not within a URL. */
     private static final Pattern WITH_PORT = Pattern.compile("(?:^|[ =])" + HOST + ":\\$\\{port\\.");
 
     private LoopbackAdvice() {}

@@ -18,13 +18,13 @@ import java.util.OptionalInt;
  * @param environment variables in addition to the few that every unit gets
  * @param folder the working directory
  * @param release the id under which the history lists this manifest, if the file names one
- * @param launch the further keys that describe a process
+ * @param launch the user, the environment files and the command {@code before}
  * @param after units that must be ready before the first start of this one
  * @param listing the registration, if the unit is registered
  * @param pidFile the pid file of a program that runs as a daemon
  * @param stop the command that stops the unit; if empty, SIGTERM is used
  * @param reload the command that reloads the unit's configuration, if there is one
- * @param signals the signals that take the place of these commands
+ * @param signals the signals that are sent in place of a {@code stop} or {@code reload} command
  * @param check the command that validates the configuration before {@code reload}, if there is one
  * @param ready the readiness probe
  * @param alive the liveness probe
@@ -99,7 +99,11 @@ public record Manifest(
         return source.copy() == 0 ? unit : unit.substring(0, unit.lastIndexOf('-'));
     }
 
-    /** Whether this unit is one of those that {@code other} waits for. Copies run {@code before} in turn. */
+    /**
+     * Whether {@code other} has to wait for this unit before it starts. That is so if {@code other} names it in
+     * {@code after}, or is a later copy of a manifest with a command {@code before}, because copies run that command
+     * one at a time.
+     */
     public boolean precedes(Manifest other) {
         return other.after.contains(name())
                 || (!other.launch.before().isEmpty()

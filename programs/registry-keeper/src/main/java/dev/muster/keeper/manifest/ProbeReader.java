@@ -67,7 +67,7 @@ final class ProbeReader {
 
     private String[] hostAndPort(Section section, String key, String address) {
         commands.checkAddress(section, key, address);
-        // Not the shared parser of addresses, because this one can still contain ${port.NAME}.
+        // Split the address here and not with the common host:port parser, because it can still contain ${port.NAME}.
         int colon = address.lastIndexOf(':');
         String port = address.substring(colon + 1);
         if (colon <= 0 || !(port.startsWith("${") || port.matches("[0-9]{1,5}"))) {
@@ -92,7 +92,10 @@ final class ProbeReader {
         return argv.isEmpty() ? Optional.empty() : Optional.of(new Target.Exec(argv));
     }
 
-    /** {@link URI} finds no host in a URL whose host name has an underscore, but connections to it work. */
+    /**
+     * Whether this is an HTTP or HTTPS URL with a host. Underscores are replaced first, because {@link URI} finds no
+     * host if the host name has one, although connections to such a host work.
+     */
     private static boolean isHttp(String url) {
         try {
             URI uri = URI.create(url.replace('_', 'a'));

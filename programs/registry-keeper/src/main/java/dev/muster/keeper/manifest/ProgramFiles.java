@@ -28,7 +28,10 @@ public final class ProgramFiles {
 
     private ProgramFiles() {}
 
-    /** Returns a stamp for each absolute path. A node of the registry has none, because an upgrade has its own procedure. */
+    /**
+     * Returns a stamp (real path, and for code also size and modification time) for each path that the manifest names,
+     * by absolute path. Returns none for a node of the registry, because its upgrade has its own procedure.
+     */
     public static Map<String, String> stamps(Manifest manifest) {
         Map<String, String> stamps = new TreeMap<>();
         if (!manifest.isRegistryNode()) {

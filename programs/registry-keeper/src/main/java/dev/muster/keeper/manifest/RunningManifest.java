@@ -19,7 +19,10 @@ public final class RunningManifest {
 
     private RunningManifest() {}
 
-    /** The manifest for a process that {@code started} has started. */
+    /**
+     * Returns the effective manifest of a process that was started from {@code started}, now that the keeper has loaded
+     * {@code loaded}.
+     */
     public static Manifest of(Manifest.Source started, Manifest loaded) {
         if (started.equals(loaded.source())) {
             return loaded;
@@ -30,7 +33,10 @@ public final class RunningManifest {
                 .orElse(loaded);
     }
 
-    /** Parses what the file of a unit has stored; empty if it has keys of a later release. */
+    /**
+     * Parses a manifest that is stored in a unit's state file; empty if it has keys that only a later Muster release
+     * knows.
+     */
     public static Optional<Manifest> stored(String unit, Manifest.Source source, Optional<String> defaultUser) {
         return ManifestReader.readStored(unit, source, defaultUser);
     }

@@ -14,8 +14,9 @@ public final class Template {
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}]*)}");
 
     /**
-     * Matches the escape for a literal variable. Before a variable of the keeper, or without a closing brace, the extra
-     * dollar sign stays a plain one, as it does in manifests of earlier releases.
+     * Matches the escape <code>$${NAME}</code>, which stands for a literal <code>${NAME}</code>. It does not match if
+     * NAME is one of the keeper's variables, or if the closing brace is missing. The first dollar sign is then plain
+     * text, as it is in manifests of earlier releases.
      */
     private static final String ESCAPE = "\\$\\$\\{(?!port\\.|(?:pid|host|copy)})(?=[^}]*})";
 

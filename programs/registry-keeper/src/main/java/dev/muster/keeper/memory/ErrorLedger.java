@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges what the log, the JVM's answers and the heap show, so that each error is reported once. Has no I/O, so no
- * method blocks. Thread-safe.
+ * Merges the memory errors that the log, the JVM's answers to diagnostic commands and the heap samples show, so that
+ * each error is reported once. Has no I/O, so no method blocks. Thread-safe.
  */
 final class ErrorLedger {
     /** For this time after a report, a logged error of the same kind is treated as a duplicate of it. */
@@ -64,7 +64,10 @@ final class ErrorLedger {
         uncounted.putAll(mark.uncounted());
     }
 
-    /** Turns to a JVM, and returns the counters of its errors that have been reported. */
+    /**
+     * Starts tracking this JVM, and returns the counts of its errors that have already been reported. The counts are
+     * reset if another JVM was tracked before.
+     */
     synchronized ErrorCounts begin(ProcessId process) {
         if (jvm != null && !jvm.equals(process)) {
             counts = ErrorCounts.NONE;
@@ -196,8 +199,8 @@ final class ErrorLedger {
     }
 
     /**
-     * Advances the mark, unless confirmed errors are still unreported. It must never include an error that
-     * {@link #take} would not return yet.
+     * Advances the {@link WatchMark}, from which the next keeper resumes, unless confirmed errors are still unreported.
+     * The mark must never cover an error that {@link #take} would not return yet, because that error would be lost.
      */
     private void advanceMark() {
         if (confirmed.isEmpty()) {

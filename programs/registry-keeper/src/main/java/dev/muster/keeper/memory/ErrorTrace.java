@@ -96,7 +96,8 @@ record ErrorTrace(MemoryErrorKind kind, Optional<ErrorSite> site, Form form, int
                 || (before.equals("Exception:") && line.contains("thrown from the UncaughtExceptionHandler"))) {
             return Form.UNCAUGHT;
         }
-        // The frames after "SomeException: java.lang.OutOfMemoryError" may only show where a response was received.
+        // Treat "SomeException: java.lang.OutOfMemoryError" as a mere mention, even with frames: it may quote the error
+        // of another process, and its frames then only show where that response was received.
         boolean printed =
                 before.isEmpty() || before.equals("Caused by:") || (hasFrames && !before.contains("Exception: "));
         return printed ? Form.PRINTED : Form.MENTION;

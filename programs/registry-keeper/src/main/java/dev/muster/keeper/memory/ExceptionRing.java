@@ -94,7 +94,8 @@ final class ExceptionRing {
     }
 
     /**
-     * Preallocated errors have no message in the ring buffer. The source file that threw them identifies their kind.
+     * Returns the kind of memory error of an entry; empty for any other exception. Preallocated errors have no message
+     * in the ring buffer, so the HotSpot source file that threw them identifies their kind.
      */
     private static Optional<MemoryErrorKind> kind(String type, String message, String file) {
         if (type.equals("java/lang/StackOverflowError")) {

@@ -70,7 +70,10 @@ public record LaunchCommand(List<String> argv, Map<String, String> environment) 
         return new SizeOptions(all);
     }
 
-    /** Adds a size where it takes effect. The operator's option stays, so that the JVM still shows it. */
+    /**
+     * Returns the command with an option for this size added at a place where it takes effect. The operator's own
+     * option is kept, so that the keeper can still read the configured size from the running JVM.
+     */
     public LaunchCommand with(MemoryOption option, long bytes) {
         boolean inLateVariable = variableOptions(AFTER_ARGV).stream()
                 .anyMatch(argument -> option.parse(argument).isPresent());

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 final class LeakCheck {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    /** The time after a pause in which a JVM answers the requests that have waited. */
+    /** The time that a JVM is given after a histogram's pause to answer the requests that have queued up. */
     private static final long RECOVERY_MILLIS = 1_000;
 
     private static final int KEPT_LINES = 200;
@@ -60,7 +60,7 @@ final class LeakCheck {
         return detector.leak();
     }
 
-    /** See {@link LeakDetector#limitation}. */
+    /** Why a leak in this heap is detected late or not at all; otherwise empty. */
     String limitation(HeapSample sample) {
         return detector.limitation(sample);
     }

@@ -17,7 +17,8 @@ record LoggedError(ErrorTrace trace, long millis, OptionalLong fullCollections) 
     private static final Exit BY_OPTION = new Exit(Exit.Cause.EXIT, 3);
 
     /**
-     * Whether the log alone proves a direct buffer error, which no JVM counts. A mere mention needs a recent full
+     * Whether the log alone proves a direct buffer error. The log is the only source, because no JVM counts these
+     * errors. If the error is only mentioned within another message, there must also have been a recent full
      * collection, which the JDK requests before it throws this error.
      */
     boolean provesDirectError() {
@@ -25,7 +26,10 @@ record LoggedError(ErrorTrace trace, long millis, OptionalLong fullCollections) 
                 && (trace.form() != Form.MENTION || fullCollections.orElse(0) > 0);
     }
 
-    /** Whether the error is reported for a JVM that may be healthy, but accepts no diagnostic commands. */
+    /**
+     * Whether the log entry is enough evidence to report the error if the JVM accepts no diagnostic commands, and so
+     * cannot confirm it. Such a JVM may be healthy.
+     */
     boolean countsWithoutAttach() {
         return (trace.form() == Form.UNCAUGHT && !isRefuted()) || (trace.form() == Form.PRINTED && isSupported());
     }
@@ -34,7 +38,10 @@ record LoggedError(ErrorTrace trace, long millis, OptionalLong fullCollections) 
         return trace.form() == Form.MENTION ? isSupported() : !isRefuted();
     }
 
-    /** Whether it explains an exit. {@code watched} says whether the JVM was seen running. */
+    /**
+     * Whether this error is a plausible cause of the exit of the process. {@code watched} says whether the JVM was seen
+     * running.
+     */
     boolean explainsExit(Exit exit, boolean watched, long nowMillis) {
         boolean killed = exit.cause() == Exit.Cause.SIGNAL || exit.cause() == Exit.Cause.KERNEL_OOM;
         boolean failed = exit.cause() == Exit.Cause.UNKNOWN ? watched : !killed && exit.code() != 0;
@@ -48,7 +55,8 @@ record LoggedError(ErrorTrace trace, long millis, OptionalLong fullCollections) 
     }
 
     /**
-     * Whether this is a heap error without a recent full collection. A JVM attempts one before it fails an allocation.
+     * Whether this is a heap error without a recent full collection. Such an error cannot be this JVM's own, because a
+     * JVM attempts a full collection before it fails an allocation.
      */
     private boolean isRefuted() {
         return trace.kind() == MemoryErrorKind.HEAP && fullCollections.orElse(1) == 0;

@@ -33,7 +33,7 @@ public record MemoryError(
     /**
      * The memory history before an error. Each part is empty if it is unknown.
      *
-     * @param course see {@link dev.muster.keeper.heap.ChartPoints}
+     * @param course the memory usage over time, in the format of {@link dev.muster.keeper.heap.ChartPoints}
      * @param grownClass the class whose instance count has grown most
      */
     public record Trend(String course, String grownClass) {
@@ -76,7 +76,10 @@ public record MemoryError(
                 + (trend.grownClass().isEmpty() ? "" : "; the class that grew most: " + trend.grownClass());
     }
 
-    /** The fields of the incident that reports this error. {@code size} is what was too small, in bytes. */
+    /**
+     * The fields of the incident that reports this error. {@code size} is the memory size or limit that was exhausted,
+     * in bytes.
+     */
     public Map<String, String> fields(Optional<Long> size) {
         Map<String, String> fields = new TreeMap<>();
         fields.put("kind", kind.name());

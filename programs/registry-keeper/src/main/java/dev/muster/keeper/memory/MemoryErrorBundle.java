@@ -22,9 +22,10 @@ import java.util.TreeMap;
  * The diagnostic bundle of a JVM that had a memory error.
  *
  * <p>In {@code bundle.json}, {@code complete} says that the keeper has tried each part, and {@code missing} lists those
- * that it did not get. After an early detection, {@code seen_at} has its time; {@code site}, {@code site_source} and
- * {@code thrown_at} are {@code none} unless an error has followed. {@code earlier-class-histogram.txt} exists only
- * after a measurement, and states its age.
+ * that it did not get. After an early detection, {@code seen_at} is the time of that detection; {@code site},
+ * {@code site_source} and {@code thrown_at} are {@code none} unless an error has followed.
+ * {@code earlier-class-histogram.txt} exists only if the leak detection has taken a histogram, and includes the age of
+ * that histogram.
  *
  * @param unit the name of the unit
  * @param name the name of the bundle in the archive

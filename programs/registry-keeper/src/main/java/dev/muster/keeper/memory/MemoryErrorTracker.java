@@ -67,7 +67,10 @@ final class MemoryErrorTracker {
         return Math.max(0, increase.heap() + increase.metaspace() + increase.classSpace() - shown);
     }
 
-    /** The errors that the ring buffer shows since the last {@link #update}, for a JVM whose counters are late. */
+    /**
+     * The errors that the ring buffer shows since the last {@link #update}, for a JVM that has not answered the request
+     * for its counters in time.
+     */
     List<Finding> preview(ExceptionRing ring) {
         Map<MemoryErrorKind, Finding> byKind = new LinkedHashMap<>();
         for (Entry entry : ring.memoryErrorsSince(lastRing)) {
@@ -85,8 +88,9 @@ final class MemoryErrorTracker {
     }
 
     /**
-     * JDK 17 counts its first errors of the metaspace and of the class space as errors of the heap. The ring buffer then
-     * has more entries for the metaspace, and fewer for the heap, than the counters.
+     * Moves errors from the heap count to the metaspace or class space count where the ring buffer shows that they were
+     * miscounted. JDK 17 counts its first errors of the metaspace and of the class space as errors of the heap. The
+     * ring buffer then has more entries for the metaspace, and fewer for the heap, than the counters.
      */
     private static ErrorCounts correctMetaspace(ErrorCounts increase, List<Entry> entries) {
         long uncounted =

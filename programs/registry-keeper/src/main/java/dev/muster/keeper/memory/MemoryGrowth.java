@@ -36,7 +36,9 @@ public sealed interface MemoryGrowth {
         NO_OVERLAP,
         /** The last replacement at the same size is too recent. */
         TOO_SOON,
-        /** The program needs about its limit from the start. */
+        /**
+         * The program needs about as much memory as its limit right after its start, so a new process would not help.
+         */
         NEEDED_AT_START,
         /** Without the registry, callers would not learn the port of a successor. */
         NO_REGISTRY

@@ -21,10 +21,16 @@ final class MemoryProbe {
     private static final String THREADS = "Thread.print";
     private static final Pattern ELAPSED = Pattern.compile("elapsed time: (\\d+\\.\\d+) seconds");
 
-    /** Long enough for a JVM that spends its time in garbage collection, because such a JVM is about to fail. */
+    /**
+     * The timeout of a diagnostic command. It is long enough for a JVM that spends most of its time in garbage
+     * collection, because such a JVM is about to have a memory error.
+     */
     static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(2);
 
-    /** The maximum time that a report waits for its class and method. */
+    /**
+     * The timeout of the thread dump that finds the class and method of an error. The report of the error waits for
+     * that dump.
+     */
     private static final Duration SITE_TIMEOUT = Duration.ofMillis(500);
 
     /** The interval for reading the counters even if the ring buffer has not changed. */
@@ -113,7 +119,10 @@ final class MemoryProbe {
         }
     }
 
-    /** The start time of the JVM's own clock. The kernel's start time is only precise to a second. */
+    /**
+     * Derives the JVM's start time from the uptime in the output of {@code VM.info}. The kernel's process start time is
+     * not used, because it is only precise to a second.
+     */
     private Optional<Instant> started(String info) {
         Matcher elapsed = ELAPSED.matcher(info);
         return elapsed.find()

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 
 /** Calculates the memory size for the next instance after a memory error. Stateless. */
 public final class MemorySizing {
-    /** The refusal for a budget of 0. */
+    /** The refusal if the manifest allows no replacements after memory errors ({@code memory.restarts} is 0). */
     public static final Refused SWITCHED_OFF =
             new Refused(Reason.MAX_RESTARTS, "replacements are switched off by memory.restarts");
 

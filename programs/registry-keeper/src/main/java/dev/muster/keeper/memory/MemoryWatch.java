@@ -34,17 +34,23 @@ import org.slf4j.LoggerFactory;
  * METASPACE.
  */
 public final class MemoryWatch implements AutoCloseable {
-    /** Leaves half of the intended detection time of one second for the commands and the stack trace. */
+    /**
+     * The polling interval. It is half of the intended detection time of one second, which leaves the other half for
+     * the diagnostic commands and the stack trace.
+     */
     private static final long PERIOD_MILLIS = 500;
 
-    /** A JVM that fails during its start may exist for only a tenth of a second. */
+    /**
+     * The polling interval while a JVM starts. It is short, because a JVM that fails during its start may exist for
+     * only a tenth of a second.
+     */
     private static final long STARTING_PERIOD_MILLIS = 20;
 
     private static final long MAX_SEARCH_PERIOD_MILLIS = 5_000;
 
     /**
-     * The interval between two searches for a JVM is the watch's age divided by this, or by the next value if another
-     * program was found.
+     * The interval between two searches for a JVM is the watch's age divided by this. If the unit's process is neither
+     * a JVM nor a wrapper such as a shell, {@link #OTHER_SEARCH_DIVISOR} applies instead.
      */
     private static final int WRAPPER_SEARCH_DIVISOR = 100;
 
@@ -64,7 +70,10 @@ public final class MemoryWatch implements AutoCloseable {
     private final AtomicInteger runningBundles = new AtomicInteger();
     private volatile Optional<WatchedJvm> jvm = Optional.empty();
     private volatile JvmSearch search = new JvmSearch(List.of(), false);
-    /** Whether the JVM has ended before the root, so that later output is not the JVM's. */
+    /**
+     * Whether the JVM has ended before the unit's own process, such as a start script, so that later output is not the
+     * JVM's.
+     */
     private volatile boolean outlived;
     /**
      * Whether a failure of the unit was attributed to this JVM, which is therefore not just a helper of the start
@@ -130,7 +139,10 @@ public final class MemoryWatch implements AutoCloseable {
         return poll();
     }
 
-    /** Like {@link #examineHang}, after the root has ended. */
+    /**
+     * Returns the memory errors after the unit's process has exited, including logged errors that explain the exit.
+     * Reads log and performance counters now.
+     */
     public Observation examineExit(Exit exit) {
         boolean watched = jvm.isPresent();
         if (!watched && !expectsJvm()) {

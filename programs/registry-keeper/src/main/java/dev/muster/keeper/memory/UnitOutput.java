@@ -54,12 +54,16 @@ final class UnitOutput implements Closeable {
         redirectedTail = "";
     }
 
-    /** Reads the new output and then the counters, which therefore include the collections before each error. */
+    /**
+     * Reads the new output, and passes its errors to the ledger. The heap's performance counters are sampled after the
+     * output, so that they include the collections that preceded each error.
+     */
     synchronized void read(Optional<JvmHeap> heap, boolean patient) {
         List<ErrorTrace> traces = new ArrayList<>(log.read(patient && !backlog));
         if (backlog) {
-            // In the backlog, keep only errors near the end, because their age is unknown. Direct buffer errors of a
-            // running JVM are also kept, because they are the only ones that it has not counted.
+            // On the first read, keep only errors near the end of the log, because the age of that output is unknown.
+            // Also keep all direct buffer errors of a running JVM: its error counters reveal all other kinds, but not
+            // this one.
             traces.removeIf(trace -> !trace.isNearEnd() && (trace.kind() != MemoryErrorKind.DIRECT || heap.isEmpty()));
             backlog = false;
         }

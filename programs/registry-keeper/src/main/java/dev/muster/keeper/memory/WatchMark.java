@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record WatchMark(
         ErrorCounts counts, @Nullable ProcessId jvm, Map<MemoryErrorKind, Long> uncounted, LogPosition log) {
-    /** No error has been reported. The log counts from the start of the watch. */
+    /** The mark at which no error has been reported. Only log output after the start of the watch is examined. */
     public static final WatchMark NONE = new WatchMark(ErrorCounts.NONE, null, Map.of(), LogPosition.END);
 
     /** The mark for a process that is about to start. */

@@ -26,7 +26,10 @@ import java.util.function.LongSupplier;
  * and {@link #close}; any thread may call the other methods.
  */
 final class WatchedJvm implements Closeable {
-    /** By this time a JVM has its counters and accepts a signal, and most helpers of start scripts have ended. */
+    /**
+     * The time after its discovery from which a JVM counts as the unit's program. By then it has published its
+     * performance counters and accepts the attach signal, and most helper JVMs of start scripts have ended.
+     */
     private static final long SETTLED_MILLIS = 2_000;
 
     private static final long COUNTER_SEARCH_MILLIS = 30_000;
@@ -40,7 +43,7 @@ final class WatchedJvm implements Closeable {
     private static final String NO_COUNTERS = "no performance counters, so a full heap is seen only at its error";
 
     /**
-     * What all JVMs below one root share.
+     * What all JVMs of one unit process share. {@code root} is that process: a JVM or its start script.
      *
      * @param millis a monotonic clock
      */
@@ -104,7 +107,10 @@ final class WatchedJvm implements Closeable {
         return !reportedSizes.isEmpty();
     }
 
-    /** Whether an attempt to attach can succeed. Otherwise its signal would print a thread dump. */
+    /**
+     * Whether an attempt to attach can succeed. If not, none must be made, because its SIGQUIT would make the JVM print
+     * a thread dump.
+     */
     boolean allowsAttach() {
         List<String> known = options.orElse(List.of());
         return accessible

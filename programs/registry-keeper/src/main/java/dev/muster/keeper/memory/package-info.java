@@ -3,8 +3,8 @@
  * Detects memory errors of other JVMs, and calculates larger memory sizes. Start here: {@link
  * dev.muster.keeper.memory.MemoryWatch} and {@link dev.muster.keeper.memory.MemorySizing}.
  *
- * <p>{@code MemoryWatch} has one thread for each process of a unit. The package {@code keeper.jvm} reaches a JVM, and
- * {@code keeper.heap} judges its heap without I/O. What is detected is listed in
+ * <p>{@code MemoryWatch} has one thread for each process of a unit. The package {@code keeper.jvm} provides access to a
+ * JVM, and {@code keeper.heap} analyzes its heap samples without I/O. What is detected is listed in
  * docs/reference/memory-errors.md#what-is-detected.
  *
  * <h2>Sources</h2>
@@ -18,10 +18,10 @@
  *       errors that end the JVM.
  * </ul>
  *
- * <p>{@code ErrorLedger} merges them. An answer of the JVM confirms or refutes all errors that were logged before.
- * Otherwise {@code LoggedError} decides by the form of the line, its age, the exit code, and recent full collections.
- * An error that was reported from the log is subtracted from the JVM's next counters. A stack trace within 10 s after a
- * report is taken for the reported error.
+ * <p>{@code ErrorLedger} merges these sources. An answer of the JVM confirms or refutes all errors that were logged
+ * before. Without an answer, {@code LoggedError} decides whether an error is genuine by the form of the line, its age,
+ * the exit code, and recent full collections. An error that was reported from the log is subtracted from the JVM's next
+ * counters. A stack trace within 10 s after a report is taken for the reported error.
  *
  * <p>The counters of {@code VM.info} give the number of errors, and the ring buffer of {@code VM.events} gives their
  * kinds. If the counters are ahead, {@code MemoryProbe} reads the ring buffer again. HEAP, THREADS and ARRAY_SIZE share

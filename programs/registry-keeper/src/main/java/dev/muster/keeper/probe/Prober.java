@@ -61,8 +61,8 @@ public final class Prober implements AutoCloseable {
     }
 
     /**
-     * Runs one check. The timeout begins when the check gets a thread, so that silent targets cannot make the check of a healthy one
-     * fail. The future never fails; cancelling it ends the check.
+     * Runs one check. The timeout begins when the check gets a thread, so that unresponsive targets, which occupy
+     * threads, cannot make the check of a healthy target fail. The future never fails; cancelling it ends the check.
      */
     public CompletableFuture<ProbeOutcome> probe(Target target, Map<String, Integer> ports, Duration timeout) {
         return probe(target, ports, timeout, command -> {});

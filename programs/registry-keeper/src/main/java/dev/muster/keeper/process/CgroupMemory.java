@@ -77,7 +77,8 @@ final class CgroupMemory {
         Path top = Path.of(unescape(mount.group(2)));
         Path group = Path.of(cgroup);
         if (!group.startsWith(root)) {
-            // The cgroup of a container, mounted from another cgroup namespace.
+            // Probably the cgroup of a container, mounted from another cgroup namespace. Use it only at the standard
+            // mount points.
             return Stream.of(top).filter(path -> path.toString().matches("/sys/fs/cgroup(/memory)?"));
         }
         return Stream.iterate(

@@ -21,7 +21,7 @@ public record PidFile(Path path, Processes processes, UnitUser user) {
      *
      * @param boot the boot id of the host
      * @param ticks the clock ticks since the boot
-     * @param staleFile the time and the content of the file that existed then
+     * @param staleFile the modification time and the content of the pid file at that moment, to recognize a stale file
      */
     public record Launch(String boot, long ticks, String staleFile) {
         /** An unknown launch time. No process counts as started after it. */

@@ -14,8 +14,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A process and the others of its session. SIGTERM moves down the tree: a process gets it when its parent has ended, so
- * a server can stop its workers in its own way. Each process gets SIGTERM, or the signal of the manifest, once. Not thread-safe.
+ * A process and the other processes of its Unix session, which are stopped together. SIGTERM moves down the process
+ * tree: a process gets it when its parent has ended, so a server can stop its workers in its own way. Each process gets
+ * SIGTERM, or the stop signal of the manifest, once. Not thread-safe.
  */
 public final class ProcessFamily {
     private static final Pattern SHELL = Pattern.compile(".*/(?:(?:ba|da|a|k|z)?sh|busybox)");
@@ -50,8 +51,8 @@ public final class ProcessFamily {
     }
 
     /**
-     * The family of a daemon. Its session is not included if that has a process from before the launch, or of another
-     * user.
+     * The family of a daemon. The daemon's session is not included if it contains a process that is older than the
+     * launch or belongs to another user.
      */
     public static ProcessFamily ofDaemon(Processes processes, ProcessId daemon, PidFile.Launch launch, UnitUser user) {
         long session = processes.sessionOf(daemon);

@@ -65,7 +65,7 @@ public final class Processes {
         return isAlive(id) && proc.find(id.pid()).filter(HostProcess::paused).isPresent();
     }
 
-    /** See {@link UserIds#hasFewerRights}. */
+    /** Whether the keeper runs as root, and the process does not or has ended. */
     public boolean hasFewerRights(ProcessId id) {
         return UserIds.hasFewerRights(id.pid());
     }

@@ -28,14 +28,18 @@ public final class UnitUser {
         return new UnitUser(name);
     }
 
-    /** Whether the user could signal the process without the keeper; false while the user is unknown. */
+    /**
+     * Whether the unit's user could send signals to the process without the keeper's privileges; false while the user
+     * lookup has not succeeded.
+     */
     public boolean owns(ProcessId process) {
         return lookUp().filter(user -> canSignal(user, process)).isPresent();
     }
 
     /**
-     * Whether a process with the unit's marker may belong to the unit. A process of root may, because it can be a
-     * wrapper or run under sudo. While the user is unknown, any process may, so that nothing is started twice.
+     * Whether a process that has the unit's marker variable in its environment may belong to the unit. A root process
+     * is accepted, because it can be a wrapper or run under sudo. While the user lookup has not succeeded, every
+     * process is accepted, so that the unit is not started twice.
      */
     public boolean mayHaveStarted(ProcessId process) {
         return !UserIds.hasFewerRights(process.pid())

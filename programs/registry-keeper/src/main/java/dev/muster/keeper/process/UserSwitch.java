@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 /**
  * Lets a command of a root keeper run as another user. The wrappers up to {@code setpriv} run as root, where the loader
  * and the modules of the name service obey variables such as LD_PRELOAD. So all variables pass the wrappers under
- * neutral names, and get their own names back after the switch. No value is an argument, because arguments are public.
- * Immutable.
+ * neutral names, and get their own names back after the switch. No value is passed as a command-line argument, because
+ * all users can read those. Immutable.
  */
 public final class UserSwitch {
     private static final String ENV = "/usr/bin/env";

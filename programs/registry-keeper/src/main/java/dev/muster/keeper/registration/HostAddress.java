@@ -17,8 +17,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Finds the address at which other hosts reach this one: the source of its packets to the nodes. If all nodes are behind loopback, it is
- * the first address of a network interface. Sends no packets, but may wait for a name server. Confined to one thread.
+ * Finds the address at which other hosts reach this one: the source address of this host's packets to the registry
+ * nodes. If all nodes are reached over loopback, the first address of a network interface is used. Sends no packets,
+ * but may wait for a name server. Confined to one thread.
  *
  * <p>Among the addresses of the interfaces, IPv4 comes before IPv6.
  */

@@ -71,7 +71,10 @@ public final class UnitRegistrations implements AutoCloseable {
 
     /** Receives the results of registrations. */
     public interface Listener {
-        /** The registry accepted the registration of this start. The keeper has to store the claim on disk. */
+        /**
+         * The registry accepted the registration for this start number of the unit. The keeper has to store the claim
+         * on disk, because the next keeper process needs it to continue the registration.
+         */
         void registered(String unit, long start, String claim);
 
         /** The unit is not registered, and the reason does not resolve itself. */
@@ -81,9 +84,10 @@ public final class UnitRegistrations implements AutoCloseable {
     /**
      * The desired registration of a unit. Immutable.
      *
-     * @param start the number of the unit's start, which is a new incarnation unless it has a claim
+     * @param start the sequence number of the unit's start. Each start registers as a new incarnation, unless it has a
+     *     claim
      * @param instance the instance to register
-     * @param claim the claim to the registration that this start continues; empty if there is none
+     * @param claim the token with which this start continues an existing registration; empty if there is none
      * @param remedy tells the operator what to do if another host has registered the same instance
      */
     public record DesiredRegistration(long start, ServiceInstance instance, String claim, String remedy) {

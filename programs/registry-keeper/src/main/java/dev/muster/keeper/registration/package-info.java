@@ -6,8 +6,8 @@
  * <p><b>Registrations have no gap.</b> The next keeper continues each registration with its claim
  * ({@code Registration#claim}): same incarnation, new lease. The keeper therefore never closes its client.
  *
- * <p><b>The registry is never waited for.</b> The newest wanted registration of each unit is submitted when a node
- * serves.
+ * <p><b>The keeper never waits for the registry.</b> The newest desired registration of each unit is sent as soon as a
+ * registry node is available.
  */
 @NullMarked
 package dev.muster.keeper.registration;

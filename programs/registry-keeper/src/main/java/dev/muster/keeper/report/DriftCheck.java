@@ -15,9 +15,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Compares the files of a unit with what it runs. It is created on the event loop, and can run on any thread. Immutable.
+ * Checks whether the manifest file or the environment files of a unit differ from those that it runs with. It is
+ * created on the event loop, and can run on any thread. Immutable.
  *
- * @param knownTexts the texts of the manifest's file with which the unit would stay as it is
+ * @param knownTexts the contents of the manifest file that do not count as a change
  * @param variables the digest of the variables of the running process; empty if there is none, or it is unknown
  */
 record DriftCheck(Manifest manifest, Set<String> knownTexts, Optional<String> variables) {
@@ -30,7 +31,10 @@ record DriftCheck(Manifest manifest, Set<String> knownTexts, Optional<String> va
                 unit.deployer().filter(deployer -> unit.isReady()).flatMap(UnitDeployer::variables));
     }
 
-    /** Reads the files. One that is missing or unreadable differs, because the next start would fail. */
+    /**
+     * Reads the files, and returns which kind has changed. A missing or unreadable file counts as changed, because the
+     * next start would fail.
+     */
     Drift run(Path manifests) {
         if (Manifests.textOf(manifests, manifest.name())
                 .filter(text -> knownTexts.stream().anyMatch(known -> ManifestDifference.areEquivalent(known, text)))

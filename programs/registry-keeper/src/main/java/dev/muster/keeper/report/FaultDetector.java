@@ -21,7 +21,10 @@ final class FaultDetector {
 
     private static final Duration CRASH_LOOP_WINDOW = Duration.ofMinutes(5);
 
-    /** How long a process that has been ready may fail its probe. Also the minimum time for a start. */
+    /**
+     * How long a process that has been ready may fail its probe before that is a fault. A starting process gets at
+     * least this long, too.
+     */
     private static final Duration MAX_UNREADY = Duration.ofMinutes(1);
 
     /** The minimum time for which a unit has to stay ready after a crash loop. */
@@ -53,7 +56,7 @@ final class FaultDetector {
      */
     void observe(UnitStatus status, List<Long> budgetRestarts, Duration maxRestart, Instant now) {
         if (addRestarts(budgetRestarts, now)) {
-            // A restart can be over between two observations.
+            // End the ready period here, because a whole restart can happen between two observations.
             endRun(now);
             if (restarts.size() >= CRASH_LOOP_RESTARTS && fault != Fault.GAVE_UP && !isPlanned(status)) {
                 raise(Fault.CRASH_LOOP, Instant.ofEpochMilli(restarts.first()));
@@ -73,7 +76,7 @@ final class FaultDetector {
     /** Returns whether there is a new restart. */
     private boolean addRestarts(List<Long> budgetRestarts, Instant now) {
         long from = now.minus(CRASH_LOOP_WINDOW).toEpochMilli();
-        // An operator's start and a deployment reset the budget.
+        // Drop restarts outside the window. Drop all if the budget was reset, by an operator's start or a deployment.
         restarts.removeIf(time -> time < from || budgetRestarts.isEmpty());
         return restarts.addAll(
                 budgetRestarts.stream().filter(time -> time >= from).toList());
@@ -82,13 +85,17 @@ final class FaultDetector {
     private void endRun(Instant now) {
         if (readySince != null) {
             Duration run = Duration.between(readySince, now);
-            // A long run says nothing about the interval of a crash loop.
+            // The length of the last ready period determines how long a recovery takes. Ignore a long period, which
+            // says nothing about the interval of a crash loop.
             lastRun = run.compareTo(CRASH_LOOP_WINDOW.dividedBy(2)) <= 0 ? run : Duration.ZERO;
             readySince = null;
         }
     }
 
-    /** Whether a deployment or a pause covers the unit. They have time limits of their own, so they raise no fault, and end none. */
+    /**
+     * Whether the unit is being deployed or its supervision is paused. Both have their own time limits, so they neither
+     * raise a fault nor clear one.
+     */
     private static boolean isPlanned(UnitStatus status) {
         return !status.deployment().orElse("").isEmpty()
                 || status.pausedUntilMillis().orElse(0L) > 0;

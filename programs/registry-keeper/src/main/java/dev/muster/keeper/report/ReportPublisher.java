@@ -35,8 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the reports of this host's units in the registry. It watches its own service and writes only the differences, so the same
- * code repairs the reports after an outage, a restore or an acknowledged loss. Thread-safe.
+ * Keeps the reports of this host's units in the registry. Each report is an instance of a system service for this host.
+ * The publisher watches that service and writes only the differences, so the same code repairs the reports after an
+ * outage, a restore or an acknowledged loss. Thread-safe.
  *
  * <p>It writes only while the keeper is registered. Otherwise two keepers with one host name would overwrite each other forever.
  */
@@ -112,7 +113,7 @@ public final class ReportPublisher implements AutoCloseable {
     private void tick() {
         Map<String, UnitReport> reports = desired;
         if (!isRegistered.getAsBoolean()) {
-            // The host may return with another address.
+            // Look up the aliases again later, because the host may have another address when it is registered again.
             knownAliases = null;
         } else if (reports != null && !clock.instant().isBefore(nextAttempt)) {
             try {

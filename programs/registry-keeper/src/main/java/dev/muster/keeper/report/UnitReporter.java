@@ -71,7 +71,7 @@ public final class UnitReporter {
         return reports;
     }
 
-    /** Returns a valid unit name for a file whose own name is none. */
+    /** Derives a valid unit name from the name of a file that is not a valid unit name. */
     private static String substitute(String name) {
         String letters = name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "-");
         return "file-" + letters.substring(0, Math.min(letters.length(), MAX_FILE_NAME_CHARS)) + ".yaml";
@@ -109,7 +109,8 @@ public final class UnitReporter {
             return new UnitReport(
                     running.name(),
                     unit.isWanted(),
-                    // The retries of a unit that was given up are no change, so that they cause no writes.
+                    // Report GAVE_UP also while the unit is being retried, so that the retries cause no writes to the
+                    // registry.
                     fault == Fault.GAVE_UP ? UnitPhase.GAVE_UP : status.phase(),
                     fault,
                     fault == Fault.NONE

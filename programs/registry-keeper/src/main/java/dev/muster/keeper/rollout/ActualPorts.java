@@ -23,7 +23,10 @@ import java.util.stream.Collectors;
  * @param probeProblem why the probe of the process fails; otherwise empty
  */
 public record ActualPorts(Manifest manifest, long pid, Map<String, Integer> assigned, String probeProblem) {
-    /** Linux chooses a port from here on if a program asks for any, so two processes do not collide there. */
+    /**
+     * The start of Linux's ephemeral port range. A port in this range is assumed to be chosen by the kernel, so two
+     * processes do not collide on it.
+     */
     private static final int FIRST_EPHEMERAL_PORT = 32_768;
 
     /** The usual fixed port of gRPC, which is in the ephemeral range. */
@@ -54,7 +57,7 @@ public record ActualPorts(Manifest manifest, long pid, Map<String, Integer> assi
                         process.probeProblem().orElse("")));
     }
 
-    /** Says at which ports the process listens although it is not ready; empty while it has none. */
+    /** Returns a message that names the ports at which the unready process listens; empty while it listens at none. */
     String describeUnready() {
         List<Integer> actual = read();
         if (actual.isEmpty()) {
@@ -70,7 +73,10 @@ public record ActualPorts(Manifest manifest, long pid, Map<String, Integer> assi
                         : ", but not at " + unused + " (expected: a program that takes its ports from the manifest)");
     }
 
-    /** Warns if the next deployment will start a second process beside this one, which has a port that the manifest does not assign. */
+    /**
+     * Returns a warning if the process listens at a fixed port that the manifest does not assign, and the next
+     * deployment will start a second process beside it. The two processes would collide on that port.
+     */
     public Optional<String> overlapWarning() {
         if (Overlap.obstacle(manifest).isPresent()) {
             return Optional.empty();
@@ -85,7 +91,10 @@ public record ActualPorts(Manifest manifest, long pid, Map<String, Integer> assi
                         + " for each port, passed as ${port.NAME}; or overlap: false)");
     }
 
-    /** Returns none if the tables of the kernel cannot be read, which the check for loopback addresses reports. */
+    /**
+     * Returns the ports at which the process listens; empty if the kernel's socket tables cannot be read. That failure
+     * is not reported here, because the check for loopback addresses reports it.
+     */
     private List<Integer> read() {
         try {
             return ListeningProcesses.portsOf(pid);

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The units to which a rollout has given a new process. A version that fails after its trial must not reach the remaining copies. Confined
- * to the keeper's event loop.
+ * Tracks the units to which a rollout has given a new process, so that the rollout can stop if one of them fails after
+ * its trial period. Such a version must not reach the remaining copies. Confined to the keeper's event loop.
  */
 final class DeployedUnits {
     private final Map<Unit, Long> starts = new LinkedHashMap<>();

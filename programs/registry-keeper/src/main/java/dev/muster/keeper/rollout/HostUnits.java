@@ -126,7 +126,10 @@ public final class HostUnits implements AutoCloseable {
         invalid.put(name, problem);
     }
 
-    /** Supervises a leftover with its last good manifest, because its file has this problem. */
+    /**
+     * Starts supervising a unit that so far has only a state file, with the last good manifest from that file. Used
+     * when its manifest file is invalid, for the reason {@code problem}.
+     */
     void fallBack(String name, String problem) {
         Manifest last = lastManifest(name);
         Optional<Unit> unit = storedManifest(name).flatMap(stored -> tryToAdd(stored, ManifestOrigin.STORED));
@@ -143,7 +146,10 @@ public final class HostUnits implements AutoCloseable {
                 .incident(IncidentType.MANIFEST_INVALID, name + ".manifest", text));
     }
 
-    /** Returns a unit, or supervises a leftover so that it can be stopped. Empty if the name is unknown, or the state file is damaged. */
+    /**
+     * Returns the unit with this name. If it has a state file but is not supervised, supervises it first, so that it
+     * can be stopped. Empty if the name is unknown, or the state file is damaged.
+     */
     public Optional<Unit> recover(String name) {
         if (leftovers.contains(name)) {
             tryToAdd(lastManifest(name), ManifestOrigin.STORED).ifPresent(recovered -> undefined.add(name));
@@ -151,7 +157,10 @@ public final class HostUnits implements AutoCloseable {
         return find(name);
     }
 
-    /** Supervises a leftover with its last manifest, or else with this one. */
+    /**
+     * Starts supervising a unit that so far has only a state file. Uses the manifest that is stored there, or the given
+     * one if none is stored.
+     */
     void adopt(Manifest manifest) throws IOException {
         var unused = add(storedManifest(manifest.unit()).orElse(manifest), ManifestOrigin.STORED);
     }

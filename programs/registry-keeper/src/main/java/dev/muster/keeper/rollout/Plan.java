@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * @param remarks what the plan leaves as it is, although the operator may not expect that
  */
 public record Plan(List<PlannedChange> changes, List<String> remarks) {
-    /** Which of the units that no manifest defines are removed. */
+    /** Selects which units the plan removes, among those that no manifest defines any more. */
     public enum Removal {
         NONE,
         SURPLUS_COPIES,

@@ -39,8 +39,8 @@ public record PlannedChange(String unit, Verb verb, Optional<Target> target, Str
     }
 
     /**
-     * The instance id of a manifest. A change needs a replacement, because only that can roll back if the registry
-     * refuses the new id.
+     * The instance id of a manifest. A changed id needs a replacement of the process, because only a replacement can be
+     * rolled back if the registry refuses the new id.
      */
     static Optional<String> id(Manifest manifest) {
         return manifest.listing().map(Manifest.Listing::id);

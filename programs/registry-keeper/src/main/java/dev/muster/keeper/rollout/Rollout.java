@@ -31,9 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out a {@link Plan}, one unit after the other, until the first failure. It does not depend on the command that has asked for
- * it. Only its running deployment outlasts the keeper; the later units keep their manifests until the next command. Confined to the
- * keeper's event loop.
+ * Carries out a {@link Plan}, one unit after the other, until the first failure. It continues even if the command that
+ * requested it ends. If the keeper ends, the next keeper resumes only the deployment that was running; the remaining
+ * units keep their manifests until the next command. Confined to the keeper's event loop.
  *
  * <p>A second command waits for the first one, and then reads the directory of manifests.
  */
@@ -78,8 +78,8 @@ public final class Rollout {
     }
 
     /**
-     * Keeps a file from taking effect before it is deployed. A new copy has no state file yet, so the copies that it
-     * supersedes store this instead.
+     * Keeps a manifest file from taking effect before it is deployed, by marking it as withheld in the unit's state
+     * file. A new copy has no state file yet, so the mark is stored in those of the copies that it supersedes.
      */
     private void withhold(PlannedChange.Verb verb, Manifest file) {
         units.named(file.name()).stream()

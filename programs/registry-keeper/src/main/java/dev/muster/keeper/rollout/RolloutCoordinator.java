@@ -37,7 +37,10 @@ public final class RolloutCoordinator {
 
     private Optional<Shutdown> shutdown = Optional.empty();
 
-    /** See {@link Shutdown} for {@code leaveRegistry}. */
+    /**
+     * {@code leaveRegistry} deregisters the keeper during a {@link Shutdown}; its future must complete within a bounded
+     * time.
+     */
     public RolloutCoordinator(HostUnits units, Startup startup, Supplier<CompletableFuture<?>> leaveRegistry) {
         this.units = units;
         this.startup = startup;
@@ -78,7 +81,7 @@ public final class RolloutCoordinator {
         return Optional.ofNullable(rollouts.get(id));
     }
 
-    /** Returns the deployments of rollouts that have ended since the last call. */
+    /** Returns the outcomes of the unit deployments that have ended since the last call. */
     public List<Outcome> takeOutcomes() {
         List<Outcome> outcomes = new ArrayList<>();
         rollouts.values().forEach(rollout -> rollout.moveOutcomesTo(outcomes));

@@ -29,7 +29,7 @@ sealed interface RolloutStep {
     /** The change waits for the units that were deployed before, and for its dependencies. */
     record Pending() implements RolloutStep {}
 
-    /** Like {@link Pending}, and the guard has not decided yet. */
+    /** The change waits until the {@link StopGuard} has decided whether the running process may be stopped. */
     record Guarded(StopGuard guard) implements RolloutStep {}
 
     /** The unit's deployment is running. The guard keeps watching the other copies. */

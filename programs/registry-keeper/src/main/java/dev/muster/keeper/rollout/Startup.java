@@ -56,7 +56,10 @@ public final class Startup {
     private final Manifests parsed;
     private final Manifests checked;
 
-    /** The files that are loaded as soon as the host allows it, unless they are changed or deployed before. */
+    /**
+     * The manifests that could not be loaded at the keeper's start, for example because a program was missing. Each is
+     * loaded as soon as that is possible, unless its file is changed or deployed first.
+     */
     private final List<Manifest> deferred = new ArrayList<>();
 
     private @Nullable CompletableFuture<Optional<Manifests>> reading;
@@ -122,7 +125,8 @@ public final class Startup {
             units.fallBack(name, problem);
         } else if (units.storedManifest(name).isPresent()
                 && parsed.units().stream().anyMatch(file -> file.name().equals(manifest))) {
-            // A surplus copy runs until a rollout removes it, because it may be the one that works.
+            // The manifest no longer defines this copy. Keep supervising it until a rollout removes it, because it may
+            // be the only copy that works.
             var unused = units.recover(name);
         } else {
             units.markInvalid(
@@ -137,7 +141,10 @@ public final class Startup {
         }
     }
 
-    /** Whether the file has known units, and none of them has loaded or deployed this text. */
+    /**
+     * Whether units of this manifest have state files, and none of these has the file's present text, either as its
+     * manifest or as an attempted deployment.
+     */
     private boolean isChanged(Manifest file) {
         List<Manifest> known = units.leftovers().stream()
                 .filter(name -> name.startsWith(file.name()))
@@ -151,7 +158,10 @@ public final class Startup {
                                         || UnitFile.withholds(states, last.unit(), file));
     }
 
-    /** Whether only an unfinished rollout would have added this copy. */
+    /**
+     * Whether this is a new copy whose rollout has not finished: it has no state file, and another copy has marked the
+     * manifest as not yet deployed.
+     */
     private boolean isWithheldCopy(Manifest file) {
         List<String> known = units.leftovers();
         return !known.contains(file.unit())
@@ -197,8 +207,9 @@ public final class Startup {
     }
 
     /**
-     * Whether to load this file now: it was deferred, or an unsupervised unit withholds it. The latter is safe, because
-     * a unit that is added with the file of its failed deployment keeps its former manifest.
+     * Whether to load this manifest file now. That is so if its loading was deferred, or if the state file of an
+     * unsupervised unit marks it as not successfully deployed. The second case is safe, because a unit that is added
+     * with the file of its failed deployment keeps its former manifest.
      */
     private boolean isAwaited(Manifest file) {
         return deferred.contains(file)

@@ -17,16 +17,16 @@ import java.util.stream.Stream;
 /**
  * Decides whether a rollout may touch a running unit without {@code --force}. Confined to the keeper's event loop.
  *
- * <p>If all other copies become unready, drained or in maintenance while a copy that is being replaced prepares or
- * drains, the command fails, and the copy serves on. The keeper needs up to a second of {@code drain} to notice. A
- * removal is not taken back.
+ * <p>If all other copies become unready, drained or in maintenance while the copy that is being replaced runs its
+ * command {@code before} or drains, the command fails, and that copy keeps serving. The keeper needs up to a second of
+ * the {@code drain} period to notice this. A removal is not cancelled in this way.
  */
 final class StopGuard {
     static final Duration REGISTRY_TIMEOUT = Duration.ofSeconds(10);
 
     private static final String LAST_COPY = "no other copy would serve: they are not ready, drained or in maintenance";
 
-    /** The answer of the guard. */
+    /** Whether the unit may be stopped: undecided, allowed or refused. */
     sealed interface Verdict {}
 
     record Undecided() implements Verdict {}
@@ -59,8 +59,8 @@ final class StopGuard {
     }
 
     /**
-     * Returns the verdict; the caller polls while it is undecided. A refused registration or route does not block a
-     * replacement with overlap, because the new process may resolve it.
+     * Returns whether the unit may be stopped; the caller polls while that is undecided. A refused registration or
+     * route does not block a replacement with overlap, because the new process may resolve it.
      */
     Verdict poll(Instant now) {
         RegistrationPropagation own = unit.publication();
@@ -95,8 +95,10 @@ final class StopGuard {
     }
 
     /**
-     * Cancels the deployment if the other copies stop serving before the old process is stopped. Maintenance that begins before the registry shows the
-     * drain relies on this unit, and is noticed during the drain. Later maintenance has its own guard.
+     * Cancels the deployment if the other copies stop serving before the old process is stopped. This covers
+     * maintenance of the other copies that begins before the registry shows this unit as draining, and so counts on
+     * this unit to serve. Maintenance that begins later sees the drain, and has its own check for the last serving
+     * instance.
      */
     void watch() {
         UnitDeployer deployer = unit.deployer().orElse(null);

@@ -4,7 +4,7 @@ package dev.muster.keeper.rollout;
 import dev.muster.keeper.manifest.Manifest;
 
 /**
- * A manifest as a command has read it. Immutable.
+ * A manifest that a rollout is to deploy, as the operator's command has read it. Immutable.
  *
  * @param variables the digest of its environment files
  * @param isAlwaysReplaced whether its process is replaced even without a change

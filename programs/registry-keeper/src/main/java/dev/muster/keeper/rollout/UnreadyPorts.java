@@ -6,8 +6,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 
 /**
- * Samples the ports of a process that is not ready. A finding counts only if two samples agree, because each program opens its ports
- * shortly before its probe passes. Thread-safe.
+ * Samples the listening ports of a process that is not ready, for a hint to the operator. The hint is given only if two
+ * consecutive samples agree, because even a healthy program opens its ports shortly before its probe passes.
+ * Thread-safe.
  */
 public final class UnreadyPorts {
     private static final Duration INTERVAL = Duration.ofSeconds(3);
@@ -23,7 +24,10 @@ public final class UnreadyPorts {
         this.clock = clock;
     }
 
-    /** Returns the finding as a sentence, or an empty text. Clients poll often, so most calls read nothing. */
+    /**
+     * Returns a sentence that names the ports at which the process listens, or an empty text. Clients poll often, so
+     * most calls return the cached result.
+     */
     public synchronized String describe(ActualPorts process) {
         Instant now = clock.instant();
         if (process.pid() != pid || Duration.between(sampled, now).abs().compareTo(INTERVAL) >= 0) {

@@ -6,7 +6,8 @@
  * <p>{@code Startup} reads the manifests when the keeper starts.
  *
  * <p><b>A rollout is not stored.</b> {@code Rollout} goes through the units, and each unit stores its own deployment
- * and the file that it withholds. A keeper that starts therefore begins no deployment that nobody watches.
+ * and the manifest file that must not take effect until it is deployed. A restarted keeper therefore begins no
+ * deployment that no operator is watching.
  */
 @NullMarked
 package dev.muster.keeper.rollout;

@@ -157,7 +157,8 @@ final class DataDirectoryRebuild {
             return false;
         }
         if (state.isEmpty()) {
-            // Write a damaged file, so that the unit waits for an operator. Its process may still run.
+            // The old state is invalid. Write a deliberately damaged file, so that the unit is not started until an
+            // operator acts, because its process may still run.
             DurableFile.replace(target, "damaged before the takeover\n".getBytes(StandardCharsets.UTF_8));
             return true;
         }
@@ -211,7 +212,10 @@ final class DataDirectoryRebuild {
         }
     }
 
-    /** Moves the bundles of the archive. Skips those with a future time, which would evict all later ones. */
+    /**
+     * Moves the bundles of the archive. Skips those that are dated in the future: they would count as the newest, and
+     * cause all bundles written afterwards to be evicted.
+     */
     private void bundles(String name) throws IOException {
         Optional<UntrustedDirectory> archive = old.enter(name);
         if (archive.isEmpty()) {

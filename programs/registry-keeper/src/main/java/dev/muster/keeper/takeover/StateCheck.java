@@ -28,9 +28,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the state of one unit anew from a file that may be forged. No stored manifest is parsed or kept, and neither is a deployment, a
- * replacement or the name of a bundle. Each field is copied by name, so a later field is dropped until it has a rule here. For one use;
- * not thread-safe.
+ * Builds the state of one unit anew from a file that may be forged. No stored manifest is parsed or kept, and neither
+ * is a deployment, a replacement or the name of a bundle. Each field is copied by name, so a field that is added later
+ * is dropped until this class handles it. Each instance checks one file; not thread-safe.
  */
 final class StateCheck {
     private static final Gson JSON = new Gson();
@@ -41,7 +41,10 @@ final class StateCheck {
      */
     private static final ProcessId ENDED = new ProcessId("", -1, 0);
 
-    /** The syntax of a claim. The client throws an exception for any other one. */
+    /**
+     * The syntax of a claim, the token with which a registration is continued. The registry client throws an exception
+     * for a malformed claim.
+     */
     private static final Pattern CLAIM = Pattern.compile("[0-9]{1,19}@[0-9a-f]{1,16}@[!-~]{1,256}");
 
     private static final long MAX_COUNT = 1L << 40;
@@ -62,7 +65,8 @@ final class StateCheck {
 
     /**
      * @param file the trusted manifest of the unit
-     * @param isOfUser false if that names another user, whose unit inherits neither a process nor a size
+     * @param isOfUser whether the unit runs as the default user. If not, it keeps neither its process nor its grown
+     *     memory sizes
      */
     StateCheck(Optional<Manifest> file, boolean isOfUser, UserProcesses processes, Instant now) {
         this.file = file;
@@ -112,7 +116,8 @@ final class StateCheck {
                 slot(stored.slot()),
                 null,
                 isOfUser ? growth(stored.memory()) : null,
-                // For a file without details, the keeper takes them from the trusted manifest.
+                // If the stored state has no process details, leave them null: the keeper then derives them from the
+                // trusted manifest.
                 details == null && file.isPresent() ? null : details(memo.phase(), details),
                 null,
                 null,

@@ -20,10 +20,10 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * The file {@code DATA.takeover}, which says that a takeover is unfinished. It is beside the data directory, because the user could
- * delete a file inside until the directory is root's. Its lock excludes a second takeover. It counts as set only if it
- * is not empty. It contains the name of the directory for the old entries, which the user cannot guess. Not
- * thread-safe.
+ * The file {@code DATA.takeover}, which marks a takeover of the data directory as unfinished. It lies beside the data
+ * directory, because the default user could delete a file inside until the directory belongs to root. A lock on the
+ * file excludes a second takeover. The marker counts as set only if the file is not empty. Its content is the name of
+ * the directory for the old entries, which the default user cannot guess. Not thread-safe.
  */
 final class TakeoverMarkerFile implements Closeable {
     private static final int MAX_BYTES = 64;
@@ -81,7 +81,9 @@ final class TakeoverMarkerFile implements Closeable {
         return Optional.of(name).filter(text -> !text.isEmpty());
     }
 
-    /** Begins a takeover durably, and returns a new name. */
+    /**
+     * Sets the marker durably, which begins a takeover. Returns a new random name for the directory of the old entries.
+     */
     String set() throws IOException {
         String name = "takeover-" + UUID.randomUUID();
         ByteBuffer bytes = ByteBuffer.wrap(name.getBytes(StandardCharsets.US_ASCII));
@@ -93,7 +95,10 @@ final class TakeoverMarkerFile implements Closeable {
         return name;
     }
 
-    /** Ends the takeover durably, also for a keeper that has opened the file already. */
+    /**
+     * Clears the marker durably, which ends the takeover. Truncates the file, so that a keeper that already has it open
+     * sees the change, too.
+     */
     void clear() throws IOException {
         file.truncate(0).force(true);
     }

@@ -19,9 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A directory whose entries a user has written, and can no longer add, remove or rename, because it and its parents have become root's.
- * So an entry cannot be swapped after a check; only the content of a file can change. It gives access only to regular
- * files of the user that have no second hard link, which may be in the data of another program. Immutable.
+ * A directory whose entries a user has written, and can no longer add, remove or rename, because it and its parents
+ * have become root's. So an entry cannot be swapped after a check; only the content of a file can change. This class
+ * gives access only to regular files of that user with a single hard link, because a second link could be part of
+ * another program's data. Immutable.
  */
 final class UntrustedDirectory {
     static final FileAttribute<?> ROOT_ONLY =
@@ -43,8 +44,8 @@ final class UntrustedDirectory {
     }
 
     /**
-     * Makes a file or directory accessible to root only. The mode is set last, because the former owner could change
-     * it; it also masks an ACL.
+     * Makes a file or directory accessible to root only. The mode is set after the owner, because until then the former
+     * owner could change it again. The new mode also disables any ACL entries.
      */
     static void seize(Path path) throws IOException {
         Files.setAttribute(path, "unix:uid", UserIds.ROOT);

@@ -19,8 +19,8 @@ final class UserProcesses {
     }
 
     /**
-     * Whether the process is running, with all its user ids those of the user. An id that matches no process is
-     * refused, because it could match a later process of root.
+     * Whether the process is running, and its real, effective and saved uid are all that of the default user. False for
+     * an id that matches no running process, because a forged id could match a later process of root.
      */
     boolean owns(ProcessId id) {
         return UserIds.of(id.pid()).equals(Optional.of(new UserIds(user.id(), user.id(), user.id())))

@@ -47,7 +47,7 @@ final class CommonStatus {
                 .starts(record.starts())
                 .restarts(record.restarts().size())
                 .pausedUntilMillis(record.pausedUntil() > now.toEpochMilli() ? record.pausedUntil() : 0)
-                // A copy, because another thread writes the answer.
+                // Copy the map, because another thread serializes the status.
                 .ports(new LinkedHashMap<>(ports))
                 .routes(routes.stream()
                         .map(route -> new UnitStatus.Route(

@@ -39,7 +39,8 @@ final class EarlierUnitFile {
                     second.claim(),
                     details(second, phase, stored, manifest, context));
         }
-        // A unit without argv keeps the process of an earlier manifest on record, in any phase.
+        // Treat DOWN as STARTING if a process exists: a unit without argv keeps the process of an earlier manifest in
+        // its state file, whatever its phase.
         Phase phase = memo.phase() == Phase.DOWN && (firstRuns || second != null) ? Phase.STARTING : memo.phase();
         phase = memo.wanted() || phase == Phase.DOWN ? phase : Phase.STOPPING;
         return new UnitFile.Content(

@@ -92,7 +92,10 @@ final class ExternalState {
         return phase;
     }
 
-    /** The status to register; empty for none. A registration of the previous keeper process lasts as long as its lease. */
+    /**
+     * The instance status to register; empty for none. It is also empty until a probe has confirmed a stored READY.
+     * Meanwhile, the registration of the previous keeper process stays until its lease expires.
+     */
     Optional<InstanceStatus> status() {
         return switch (phase) {
             case STARTING -> Optional.of(InstanceStatus.STARTING);
@@ -107,7 +110,7 @@ final class ExternalState {
         return wanted;
     }
 
-    /** The number of times that the unit was listed anew. */
+    /** The number of times that the unit has gone from DOWN to STARTING, and so has begun a new registration. */
     long starts() {
         return starts;
     }

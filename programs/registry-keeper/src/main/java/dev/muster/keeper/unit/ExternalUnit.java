@@ -115,7 +115,8 @@ final class ExternalUnit implements Unit {
     @Override
     public RegistrationPropagation publication() {
         if (published.isEmpty()) {
-            // After a new manifest or a new keeper, the registration follows the first probe.
+            // Nothing is registered yet. After a new manifest or a restart of the keeper, a ready unit is registered
+            // only after its first probe.
             return state.isProbed() ? RegistrationPropagation.AWAITS_REGISTRY : RegistrationPropagation.DONE;
         }
         return instances.publication(context.proxies());
@@ -311,7 +312,8 @@ final class ExternalUnit implements Unit {
     }
 
     private void save() {
-        // A process from an earlier manifest stays on record. If argv returns, it is adopted and not started twice.
+        // Keep the process that an earlier manifest with argv has started in the state file. If the manifest gets argv
+        // again, that process is adopted, so the program is not started twice.
         UnitRecord record = toRecord(state.storedPhase(), file.content().memo().process(), null);
         file.write(new UnitFile.Content(
                 record,

@@ -11,7 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Measures the memory of a process with a limit periodically. A measurement can block, so a worker takes it. Confined to the keeper's event loop. */
+/**
+ * Periodically measures the resident memory of a process that has a memory limit. A measurement can block, so it runs
+ * on a worker thread. Confined to the keeper's event loop.
+ */
 final class MemorySampler {
     private static final Duration PERIOD = Duration.ofSeconds(2);
 

@@ -21,8 +21,8 @@ import java.util.Optional;
 /** Adds the process-specific fields to the status of a unit. Stateless. */
 final class ProcessStatus {
     /**
-     * Time that the memory watch gets to find a JVM started by a script, before the status says that the cap has no
-     * effect.
+     * Time that the memory watch gets to find a JVM started by a script, before the status says that the manifest's
+     * memory cap has no effect.
      */
     private static final Duration JVM_SEARCH = Duration.ofSeconds(5);
 

@@ -22,7 +22,10 @@ import java.util.concurrent.CompletableFuture;
  * {@link RefusalException} with a text for the operator. Confined to the keeper's event loop.
  */
 public sealed interface Unit extends AutoCloseable permits UnitKeeper, ExternalUnit {
-    /** Name suffix of a registration that is removed as soon as the registry has accepted it. */
+    /**
+     * Suffix of the unit name under which the keeper takes over the second instance that keepers up to release 0.5.0
+     * registered during a replacement. That instance is deregistered as soon as the registry has accepted the takeover.
+     */
     String SECOND_INSTANCE = "+2";
 
     /** Continues with the state that the previous keeper process stored. */
@@ -102,7 +105,10 @@ public sealed interface Unit extends AutoCloseable permits UnitKeeper, ExternalU
     /** Runs the check command and then the reload command. The future returns a message about the outcome. */
     CompletableFuture<String> reload();
 
-    /** Stores the claim after the registry accepted the registration of a start. */
+    /**
+     * Stores the claim, the token with which the next keeper continues a registration, after the registry has accepted
+     * the registration for this start number.
+     */
     void registered(long start, String newClaim);
 
     /** Records that the unit is not registered, for a reason that does not resolve itself. */
@@ -115,7 +121,7 @@ public sealed interface Unit extends AutoCloseable permits UnitKeeper, ExternalU
 
     void restart();
 
-    /** Drains the unit, and starts no process until the next keeper. */
+    /** Drains the unit, and starts no process until the keeper is restarted. */
     void suspend();
 
     /** Stops a unit after {@link #suspend}. */

@@ -82,7 +82,10 @@ public final class UnitDeployer {
         return machine.summary().restarts();
     }
 
-    /** The texts of the manifest's file that the next keeper would not load as a change. */
+    /**
+     * The contents of the manifest file that a restarted keeper would not treat as a change: the loaded text, and the
+     * text whose deployment has not succeeded, if there is one.
+     */
     public Set<String> knownTexts() {
         return machine.manifests().knownTexts();
     }
@@ -92,17 +95,23 @@ public final class UnitDeployer {
         return machine.serving().programFiles();
     }
 
-    /** Whether the last process was started from a manifest that a takeover has dropped. */
+    /**
+     * Whether the last process was started from a manifest text that is no longer known, because a root keeper
+     * discarded it when it took over the data directory.
+     */
     public boolean hasDroppedManifest() {
         return machine.serving().variables().equals(Optional.of(ProcessRecord.OF_ANOTHER_FILE));
     }
 
-    /** Changes when the process exits or is replaced, but not when it is recycled. */
+    /**
+     * A number that changes when the process exits or is replaced, but not after a planned exit under the restart
+     * policy {@code recycle}.
+     */
     public long generation() {
         return machine.wantedStart() - machine.recycles();
     }
 
-    /** See {@link UnitStateMachine#hasFailedToLaunch}. */
+    /** Whether the unit has no process because the host lacked something, such as the program, at the last start. */
     public boolean hasFailedToLaunch() {
         return machine.hasFailedToLaunch();
     }
@@ -127,7 +136,11 @@ public final class UnitDeployer {
         act.run();
     }
 
-    /** Runs the command {@code check} of a manifest, unless that needs its own ports, route files or migration. Returns the problem. */
+    /**
+     * Runs the command {@code check} of a manifest before its deployment, and returns the reason if it fails. The check
+     * is skipped if it depends on something that only the deployment provides: ports, changed route files, or the
+     * effect of the command {@code before}.
+     */
     public CompletableFuture<Optional<String>> check(Manifest target) {
         if (target.check().isEmpty()
                 || target.check().stream().anyMatch(Template::hasPort)

@@ -355,7 +355,8 @@ final class UnitKeeper implements Unit {
     public void registered(long start, String claim) {
         List<UnitProcess> all = machine.processes();
         all.stream().filter(process -> process.start() == start).forEach(process -> process.registered(claim));
-        // The keeper took over the instance of a vanished process only in order to deregister it.
+        // Deregister if the confirmed registration belongs to a process that ended while no keeper ran. The keeper has
+        // taken over that instance only in order to remove it.
         UnitProcess only = all.get(0);
         if ((only.start() != start && !only.wasReady()) || (only.phase() == Phase.DOWN && !machine.shouldRun())) {
             instances(only).deregister();

@@ -111,7 +111,10 @@ public record KeeperContext(
                 .map(listing -> namespaceOf(manifest) + "/" + listing.service());
     }
 
-    /** The value of {@link Launcher#MARK_VARIABLE} for a start. */
+    /**
+     * The value of the environment variable {@link Launcher#MARK_VARIABLE}, which identifies the processes of this
+     * start of a unit.
+     */
     public String marker(String unit, long start) {
         return markerPrefix(unit) + start;
     }
@@ -143,16 +146,22 @@ public record KeeperContext(
         /** Whether a registry is configured but none of its nodes is currently serving. */
         boolean isAway();
 
-        /** See {@link UnitRegistrations#setDesired}. */
+        /** Sets the desired registration of a unit; empty means deregistered. Returns immediately. */
         void setDesired(String name, Optional<UnitRegistrations.DesiredRegistration> desired);
 
-        /** See {@link UnitRegistrations#isMissingFrom}. */
+        /**
+         * Whether this list lacks an instance of this keeper that should be UP, or shows it with other ports; see
+         * {@link UnitRegistrations#isMissingFrom}.
+         */
         boolean lacksOwnInstance(ServiceSnapshot list);
 
-        /** See {@link UnitRegistrations#problem}. */
+        /**
+         * The reason why a unit is not registered as desired; empty if there is none, or the registry is merely
+         * unreachable.
+         */
         Optional<String> problem(String name);
 
-        /** See {@link UnitRegistrations#confirmation}. */
+        /** The confirmation that the registry lists a unit as desired; empty until it does. */
         Optional<Confirmation> confirmation(String name);
     }
 }

@@ -4,9 +4,15 @@ package dev.muster.keeper.unit.context;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The secrets of each unit name. They outlast a unit, because a later unit with that name continues its log. Confined to the keeper's event loop. */
+/**
+ * The secret values to mask in the output of each unit, by unit name. They are kept after a unit is removed, because a
+ * later unit with that name continues its log. Confined to the keeper's event loop.
+ */
 public final class KnownSecrets {
-    /** Beyond this number, the name that was used first is forgotten. A unit that still exists keeps its secrets. */
+    /**
+     * The maximum number of unit names; beyond it, the oldest entry is evicted. A unit that still exists is not
+     * affected, because it holds its own reference to its secrets.
+     */
     private static final int MAX_NAMES = 1_000;
 
     private final Map<String, UnitSecrets> byUnit = new LinkedHashMap<>();

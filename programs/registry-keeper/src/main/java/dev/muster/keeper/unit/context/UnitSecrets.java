@@ -13,10 +13,10 @@ import java.util.Set;
  * The secrets that the programs of a unit got from environment files. Earlier values are kept, because the log outlives
  * a process. Thread-safe.
  *
- * <p>Not hidden are values with fewer than four characters, common words such as {@code true} and {@code info}, and
- * other encodings than backslashes and percent signs. Stack frames of a JVM stay intact. A value that is a plain word
- * also stays in class histograms, in the method that an incident names, and in class names such as
- * {@code com.example.orders.Cart}.
+ * <p>Masking does not cover values with fewer than four characters, common words such as {@code true} and {@code info},
+ * or values that are encoded other than with backslash escapes or percent-encoding. Stack frames of a JVM stay intact.
+ * A value that is a plain word also stays in class histograms, in the method that an incident names, and in class names
+ * such as {@code com.example.orders.Cart}.
  */
 public final class UnitSecrets {
     private static final int MAX_CHARS = 1 << 20;

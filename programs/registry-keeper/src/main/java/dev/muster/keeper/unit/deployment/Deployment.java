@@ -86,7 +86,10 @@ public final class Deployment {
     private Optional<Replacement> replacement;
     private @Nullable Instant settlingSince;
 
-    /** The publication state of the unit's process. Reset unless the unit has exactly one process and it is ready. */
+    /**
+     * Whether the registry and the local proxies have confirmed the unit's registration. It is reset to AWAITS_REGISTRY
+     * unless the unit has exactly one process and that process is ready.
+     */
     private RegistrationPropagation publication = RegistrationPropagation.AWAITS_REGISTRY;
 
     Deployment(Stored stored, Manifest target, UnitProcesses processes, Consumer<Action> actions) {
@@ -165,8 +168,8 @@ public final class Deployment {
     }
 
     /**
-     * Whether the process runs the target manifest. If it fails, the deployment fails, and that does not count as a
-     * crash of the unit.
+     * Whether this deployment has started the process from the new manifest. A failure of such a process fails the
+     * deployment, and does not count as a crash of the unit.
      */
     boolean isTrying(UnitProcess process) {
         return process.start() > oldStart
@@ -193,7 +196,10 @@ public final class Deployment {
         }
     }
 
-    /** Follows the replacement to its outcome. {@code isForced} says whether an operator accepts a process that is not listed. */
+    /**
+     * Advances the stage according to the progress of the replacement or rollback. {@code isForced} says whether an
+     * operator accepts a new process that the registry or a proxy refuses.
+     */
     void evaluate(boolean isForced, Instant now) {
         if (processes.all().size() > 1 || processes.current().phase() != Phase.READY) {
             publication = RegistrationPropagation.AWAITS_REGISTRY;

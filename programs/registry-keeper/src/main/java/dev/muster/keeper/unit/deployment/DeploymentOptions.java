@@ -13,7 +13,7 @@ import java.util.Objects;
  * @param attribution who deploys what, for the incidents
  */
 public record DeploymentOptions(boolean isForced, boolean isPrepared, boolean isNew, Attribution attribution) {
-    /** Accepts the files of releases up to 0.7.0, which lack {@code attribution}. */
+    /** Supplies a default for state files of Muster 0.7.0 and older, which lack {@code attribution}. */
     public DeploymentOptions {
         attribution = Objects.requireNonNullElse(attribution, Attribution.NONE);
     }

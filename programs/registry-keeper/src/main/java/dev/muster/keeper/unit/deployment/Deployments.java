@@ -56,17 +56,23 @@ public final class Deployments {
         return running.filter(Deployment::isChangingProcesses).isPresent();
     }
 
-    /** See {@link Deployment#isTrying}. */
+    /** Whether the running deployment has started this process from its new manifest. */
     public boolean isTrying(UnitProcess process) {
         return running.filter(deployment -> deployment.isTrying(process)).isPresent();
     }
 
-    /** Whether a decision depends on {@link #published}. */
+    /**
+     * Whether a drain or a deployment depends on the confirmation of the unit's registration by the registry and the
+     * proxies. If so, the caller has to report that state with {@link #published}.
+     */
     public boolean awaitsPublication() {
         return unlisting.isPending() || isChangingProcesses();
     }
 
-    /** Receives the publication state, which must reflect all actions taken so far. */
+    /**
+     * Reports whether the registry and the proxies have confirmed the unit's registration. The argument must reflect
+     * all actions that have been emitted so far.
+     */
     public void published(RegistrationPropagation publication, Instant now) {
         running.ifPresent(deployment -> deployment.published(publication));
         unlisting.published(publication, now);
@@ -121,7 +127,10 @@ public final class Deployments {
         unlisting.force(false);
     }
 
-    /** See {@link Deployment#replaceIfDue}. A replacement renews the restart budget. */
+    /**
+     * Lets the running deployment begin to replace the process, once its command {@code before} has succeeded and no
+     * other replacement runs. That resets the restart budget.
+     */
     public void replaceIfDue(Instant now) {
         boolean wasChanging = isChangingProcesses();
         running.ifPresent(deployment -> deployment.replaceIfDue(now));

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class DrainGate {
     /**
-     * Maximum wait for confirmation if the operator forces the change, or if a process with a memory error awaits the
-     * routes.
+     * Maximum wait for the confirmation that a process gets no more calls, in two urgent cases: the operator forces the
+     * change, or the process has had a memory error and only the routes have yet to confirm.
      */
     private static final Duration SHORT_WAIT = Duration.ofSeconds(5);
 

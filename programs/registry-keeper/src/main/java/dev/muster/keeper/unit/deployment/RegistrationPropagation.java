@@ -4,8 +4,9 @@ package dev.muster.keeper.unit.deployment;
 /**
  * Whether the registry and the local proxies have confirmed the last registration of a unit. Immutable.
  *
- * <p>No copy is removed while the registry refuses the new instance, or a proxy its route. The keeper sees that nginx
- * has reloaded by its new workers; for other proxies it has to trust {@code check} and {@code reload}.
+ * <p>No copy is removed while the registry refuses the new instance, or a proxy refuses its route. For nginx, new
+ * worker processes show the keeper that the reload has succeeded. For other proxies, the keeper has to trust the
+ * commands {@code check} and {@code reload}.
  *
  * @param text what is awaited, or why it was refused
  */

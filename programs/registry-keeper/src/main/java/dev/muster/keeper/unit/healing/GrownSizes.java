@@ -19,15 +19,17 @@ import org.jspecify.annotations.Nullable;
  * compared, too. No I/O; not thread-safe.
  *
  * <p>The keeper learns of a change outside the manifest from the next JVM, stops that JVM before it serves, and starts
- * it with the new size. If a script starts the JVM without {@code exec}, that needs a probe. A growth by release 0.5.0
- * or older is discarded only for a configured size that is at least as large.
+ * it with the new size. If a script starts the JVM without {@code exec}, stopping it before it serves requires a probe
+ * in the manifest. A size that was raised by Muster 0.5.0 or older is discarded only if the configured size is at least
+ * as large.
  */
 public final class GrownSizes {
     /** The host's memory is rounded down to a multiple of this, because it differs slightly between boots. */
     private static final long HOST_ROUNDING = 64L << 20;
 
     /**
-     * The operator's size in bytes; 0 if the JVM chooses it.
+     * The size in bytes that the operator had configured when the keeper first raised it; 0 if the JVM chooses the
+     * size.
      *
      * @param declared as the manifest shows it
      * @param observed as the JVM shows it; null if its options were unknown
@@ -109,8 +111,8 @@ public final class GrownSizes {
     }
 
     /**
-     * Whether the configured size {@code own} replaces a growth: if it has changed or, with no earlier value, is at
-     * least as large.
+     * Whether the configured size {@code own} replaces the raised size {@code grown}. It does if it differs from the
+     * {@code earlier} configured size or, if that is unknown, if it is at least as large as {@code grown}.
      */
     private static boolean overrules(long own, Optional<Long> earlier, long grown) {
         return earlier.isPresent() ? own != earlier.get() : own >= grown;

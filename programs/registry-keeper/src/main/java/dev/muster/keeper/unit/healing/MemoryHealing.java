@@ -28,16 +28,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a memory error leads to a replacement, and with which size. Each size has its own budget. Budget and cap limit only the
- * growth: a leak that is seen in time, and an exceeded limit, get a new process of the same size. No I/O; not thread-safe.
+ * Decides whether a memory error leads to a replacement, and with which size. Each memory option has its own budget of
+ * replacements. The budget and the size cap limit only the growth: a leak that is detected before its error, and an
+ * exceeded memory limit, still get a new process of the same size. No I/O; not thread-safe.
  *
- * <p>Room for a successor is the available memory of the host, and at most what the cgroup of the keeper and its
- * ancestors have left, of which 64 MiB stay free. A JVM needs its heap, and what the old one uses beyond its heap.
- * After an exceeded limit, a successor needs room for the peak of the first minute.
+ * <p>A successor that runs beside the old process needs free memory. It can use the available memory of the host, but
+ * at most what the keeper's cgroup and its ancestors have left, minus a reserve of 64 MiB. A new JVM needs its heap
+ * size, plus what the old JVM uses beyond its heap. After an exceeded limit, a successor needs as much as the old
+ * process used at its peak in its first minute.
  *
  * <p>An error that the JVM has already thrown starts no replacement at the same size, because a single large request
- * can cause it. A stack overflow stops no process that is ready and cannot overlap; the larger stack applies at its
- * next start. A JVM that is not ready 10 s after an error in its start is stopped.
+ * can cause it. After a stack overflow, a ready process keeps running if no successor can run beside it; the larger
+ * stack applies at its next start. A JVM that is not ready 10 s after an error in its start is stopped.
  */
 public final class MemoryHealing {
     private static final Duration QUIET_PERIOD = Duration.ofHours(1);
@@ -101,7 +103,7 @@ public final class MemoryHealing {
         return grown;
     }
 
-    /** Renews the budgets of the sizes that have sufficed for the quiet period. */
+    /** Resets the replacement budget of each memory option that has needed no replacement for {@link #QUIET_PERIOD}. */
     public void tick(Instant now) {
         boolean isRenewed =
                 budgets.values().removeIf(budget -> now.isAfter(budget.last().plus(QUIET_PERIOD)));

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Enforces a minimum interval between replacements at the same size, which have no budget. The interval doubles each
- * time that the same process is to be replaced again. Not thread-safe.
+ * Enforces a minimum interval between replacements that do not raise a memory size, because no budget limits their
+ * number. The interval doubles each time that the same process is to be replaced again. Not thread-safe.
  *
  * <p>The interval starts at a minute and is capped at an hour. It also applies to the replacements for an exceeded
  * limit.

@@ -112,7 +112,10 @@ public final class UnhealedMemoryErrors {
         }
     }
 
-    /** Records a refused error. {@code names} supplies the name if the error needs a new incident. */
+    /**
+     * Records a memory error that leads to no replacement. {@code names} supplies the incident name if the error needs
+     * a new incident.
+     */
     void add(
             UnitProcess process, MemoryError error, MemoryGrowth.Refused refusal, Supplier<String> names, Instant now) {
         Report report = reports.get(error.kind());
@@ -130,7 +133,8 @@ public final class UnhealedMemoryErrors {
                             + error.evidenceClause(),
                     fields));
         }
-        // Keep pointing to the incident of an exhaustion if a less serious error follows it.
+        // Link the process to this incident, unless the error is minor and the process has recently run out of memory.
+        // The incident of that earlier error explains a failure better.
         if (error.isExhaustion() || suspicionOf(process).isEmpty()) {
             process.reported(process.reported().withMemoryIncident(report.name));
         }
@@ -140,8 +144,8 @@ public final class UnhealedMemoryErrors {
     }
 
     /**
-     * Returns the facts for the bundle, preferring an earlier error of the same kind unless only the new one has a
-     * site. A JVM with a full heap repeats its error, but can seldom print the site again.
+     * Returns the facts for the bundle, preferring an earlier error of the same kind unless only the new one has a code
+     * location. A JVM with a full heap repeats its error, but can seldom print the stack trace again.
      */
     private Map<String, String> mostTelling(UnitProcess process, MemoryError next) {
         return suspicionOf(process)

@@ -9,10 +9,10 @@
  * and each new version would lose the growth); forgetting at each {@code restart} (a program that needs the growth
  * would fail).
  *
- * <p><b>A successor of the same size stands by.</b> At 77% of the heap, a cache that fills quickly cannot be told from
- * a leak, and it would fill each successor in the same way. So the switch waits for 88%
- * ({@code MemoryIncident#isTentative}). Rejected: a start only at 88% (a slow start would come too late); one
- * replacement on trial (the second would still have to wait).
+ * <p><b>A successor with the same heap size gets no calls until the leak is certain.</b> At 77% of the heap, a cache
+ * that fills quickly cannot be told from a leak, and it would fill each successor in the same way. So calls switch to
+ * the successor only at 88% ({@code MemoryIncident#isTentative}). Rejected: starting the successor only at 88% (a slow
+ * start would come too late); one replacement on trial (the second would still have to wait).
  */
 @NullMarked
 package dev.muster.keeper.unit.healing;

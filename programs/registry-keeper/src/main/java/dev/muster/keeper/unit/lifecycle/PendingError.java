@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The most serious memory error of a process that waits for a decision. No I/O; not thread-safe. */
+/**
+ * Holds the most serious memory error of a process until the state machine decides whether to replace the process. No
+ * I/O; not thread-safe.
+ */
 public final class PendingError {
     /** How long a starting process may still take to become ready after an error, which the program may have caught. */
     private static final Duration PATIENCE_WITH_A_START = Duration.ofSeconds(10);
@@ -72,14 +75,17 @@ public final class PendingError {
     }
 
     /**
-     * Records that an error from {@link #take} has led to no replacement. An exhaustion is kept for
-     * {@link #reconsider}.
+     * Records that an error from {@link #take} has led to no replacement. If a larger size would help
+     * ({@link MemoryError#isExhaustion}), the error is kept for {@link #reconsider}.
      */
     public void refused(MemoryError taken) {
         refused = taken.isExhaustion() ? taken : null;
     }
 
-    /** Makes a recently refused error pending again. A host without room for two processes may have room for one. */
+    /**
+     * Makes a recent error that led to no replacement pending again, after the process has failed. A host that had no
+     * memory for a second process may have enough for a single larger one.
+     */
     public void reconsider(Instant now) {
         if (error == null && now.isBefore(since.plus(AFTERMATH))) {
             error = refused;

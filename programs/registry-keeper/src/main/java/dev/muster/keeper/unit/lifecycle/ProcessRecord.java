@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param slot 0 or 1: selects one of the unit's two logs
  * @param process the process, if its id is known already
  * @param ports the ports of the process, by endpoint name
- * @param claim the claim to the registration; empty if there is none
+ * @param claim the token with which the next keeper continues the registration; empty if there is none
  * @param details null in the files of releases up to 0.5.0
  */
 public record ProcessRecord(
@@ -43,8 +43,8 @@ public record ProcessRecord(
      * @param logStart where its output begins; null if that is unknown
      * @param launch distinguishes its pid file from a stale one
      * @param variables the digest of its environment files
-     * @param isStillListed whether its drain waits for the registry and the routes
-     * @param awaitsCalls whether its stop waits for its connections
+     * @param isStillListed whether it is draining, and the registry and the routes have yet to confirm that
+     * @param awaitsCalls whether it is stopped only after its open connections have closed
      * @param reported the faults that incidents have reported; null if they are unknown
      * @param programFiles the stamps of the files with which it has started; null if they are unknown
      */

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The faults that incidents have reported for a process that may keep running. Immutable. Part of the unit's file.
  *
- * @param memoryIncident the name of the incident of its last memory error that led to no replacement. A lesser
- *     error does not displace an exhaustion that may still cause a failure
+ * @param memoryIncident the name of the incident of its last memory error that led to no replacement. A minor error
+ *     does not replace the incident of a recent out-of-memory error, which may still cause a failure
  * @param unreadySince when it became unready, in epoch milliseconds; null unless a recovery is still to be reported
  */
 public record ReportedFaults(

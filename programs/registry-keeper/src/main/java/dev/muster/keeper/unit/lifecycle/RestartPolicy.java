@@ -48,7 +48,10 @@ public final class RestartPolicy {
     private Instant nextStart = Instant.EPOCH;
     private Instant endedAt;
 
-    /** The number of the start whose BEFORE incident has no outcome yet; 0 if there is none. */
+    /**
+     * The start number of the restart that an incident has announced, while the incident with its outcome is still to
+     * be recorded; 0 if there is none.
+     */
     private long announced;
 
     public RestartPolicy(
@@ -149,7 +152,10 @@ public final class RestartPolicy {
         hasFailedToLaunch = false;
     }
 
-    /** A budget of 0 forbids restarts, but not the retry of a program that has never begun to run. */
+    /**
+     * Schedules a retry after the program could not be launched at all. It does so even with a restart budget of 0,
+     * which forbids only the restart of a program that has run.
+     */
     public void launchFailed(String reason, long next, Instant now) {
         if (manifest.get().restart().budget() > 0) {
             schedule(reason, next, false, now);

@@ -10,8 +10,8 @@ import java.time.Instant;
  */
 public final class StopDelay {
     /**
-     * Time allowed for a bundle once the JVM has answered. If it does little but collect garbage, each command takes
-     * seconds.
+     * Time allowed for a diagnostics bundle once the JVM has answered. It is long, because each command takes seconds
+     * if the JVM does little but collect garbage.
      */
     private static final Duration TIME_FOR_A_BUNDLE = Duration.ofMinutes(1);
 

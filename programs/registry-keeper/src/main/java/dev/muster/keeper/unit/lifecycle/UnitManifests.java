@@ -68,7 +68,10 @@ public final class UnitManifests {
         return inForce;
     }
 
-    /** The texts of the file that the next keeper would not load as a change. */
+    /**
+     * The contents of the manifest file that a restarted keeper would not treat as a change: the loaded text, and the
+     * text whose deployment has not succeeded, if there is one.
+     */
     public Set<String> knownTexts() {
         return withheld == null || withheld.text().equals(loaded.text())
                 ? Set.of(loaded.text())
@@ -91,7 +94,7 @@ public final class UnitManifests {
         inForce = working;
     }
 
-    /** Whether the manifest in force has no command {@code before} that has yet to succeed. */
+    /** Whether the command {@code before} of the manifest in force has succeeded, or the manifest has none. */
     public boolean isPrepared() {
         return inForce.launch().before().isEmpty() || prepared.equals(program(inForce));
     }

@@ -37,10 +37,16 @@ public final class UnitProcess {
      */
     private static final Duration JVM_TIMEOUT = Duration.ofSeconds(3);
 
-    /** An idle connection cannot be told from a slow call, so it delays the stop by {@code grace}, but at most by this time. */
+    /**
+     * Maximum time for which open connections delay the stop after the drain; a shorter {@code grace} takes precedence.
+     * The wait is bounded, because an idle connection cannot be told from a slow call.
+     */
     private static final Duration MAX_CONNECTION_WAIT = Duration.ofSeconds(30);
 
-    /** A program that exits sooner has hardly done its work, and would be restarted in a tight loop. */
+    /**
+     * Minimum run time for an exit to count as planned. A program that exits sooner has hardly done its work, and would
+     * be restarted in a tight loop.
+     */
     private static final Duration MIN_CYCLE = Duration.ofSeconds(1);
 
     private final long start;
@@ -71,7 +77,10 @@ public final class UnitProcess {
     private boolean awaitsCalls;
     private boolean hadConnections;
 
-    /** Since when the recycled predecessors of this process have been ready; null if it has none, or has been unready since. */
+    /**
+     * Since when the predecessors of this process have been ready, if they ended with planned exits ({@code recycle}).
+     * Null if there are none, or if this process has been unready since.
+     */
     private @Nullable Instant recycledSince;
 
     /** When the first process in this chain of recycled processes became ready. */
@@ -179,7 +188,7 @@ public final class UnitProcess {
         return isServing() && exit.equals(new Exit(Exit.Cause.EXIT, 0)) && !now.isBefore(createdAt.plus(MIN_CYCLE));
     }
 
-    /** Whether the process has exited after a cycle. */
+    /** Whether the process has ended with a planned exit under the restart policy {@code recycle}. */
     public boolean isRecycled() {
         return phase == Phase.DOWN && recycledSince != null;
     }
@@ -322,7 +331,10 @@ public final class UnitProcess {
         return jvm.options().map(SizeOptions::new).orElseGet(() -> command().options());
     }
 
-    /** The size in force. */
+    /**
+     * The effective size of this memory option in bytes, from the JVM's options or else as the JVM reports it; empty if
+     * unknown.
+     */
     public Optional<Long> size(MemoryOption option) {
         return options().size(option).or(() -> Optional.ofNullable(jvm.sizes().get(option)));
     }
@@ -384,7 +396,10 @@ public final class UnitProcess {
         }
     }
 
-    /** Continues the registration of another process, so that the overrides of operators stay. */
+    /**
+     * Continues the registration of another process if both name the same instance, so that the overrides that
+     * operators have set on it are kept.
+     */
     public void inheritClaim(UnitProcess other) {
         if (!other.claim.isEmpty()
                 && manifest.listing()
@@ -422,8 +437,9 @@ public final class UnitProcess {
     }
 
     /**
-     * Whether readiness is delayed until the JVM's options are known, for a process that has {@linkplain #answered
-     * answered}. They show whether a grown size overrides a size that the operator has changed.
+     * Whether a process that has passed its probe is not yet reported as ready, because its JVM options are still
+     * unknown. The options show whether the operator has changed a memory size that the keeper overrides with a larger
+     * one.
      */
     public boolean awaitsItsOptions(Instant now) {
         return hasProbe()
@@ -465,7 +481,8 @@ public final class UnitProcess {
      * Begins the stop procedure. The drain period starts only when the registry and the routes confirm it; see
      * {@link #unlisted}.
      *
-     * @param hasTime whether the stop may wait for open connections, because nobody waits for the next process
+     * @param hasTime whether the stop may wait for open connections, which is acceptable if no caller is waiting for a
+     *     successor to start
      */
     public void retireWhenUnlisted(boolean hasTime, Instant now) {
         if (isActive()) {

@@ -38,7 +38,7 @@ public final class UnreadyReports {
         this.actions = actions;
     }
 
-    /** Whether a process has got no calls for a long time, and no liveness probe will end it. */
+    /** Whether a process has been unready for a long time, and has no liveness probe that would get it restarted. */
     public static boolean isStuck(UnitProcess process, Instant now) {
         return isUnreadyFor(LONG, process, now) && process.manifest().alive().isEmpty();
     }
@@ -73,8 +73,8 @@ public final class UnreadyReports {
     }
 
     /**
-     * Reports that the process is ready again, if it was reported as unready. The rate limit therefore applies here,
-     * too.
+     * Reports that the process is ready again, if it was reported as unready. The rate limit of the unready reports
+     * thus also limits these reports.
      */
     public void reportRecovery(UnitProcess process) {
         Long since = process.reported().unreadySince();

@@ -14,8 +14,9 @@ import java.util.TreeMap;
  * Collects the results of the probes of one program for its {@link ProbeReport}. No I/O; not thread-safe.
  *
  * <p>A failure is reported as the HTTP status, {@code timeout}, {@code refused}, {@code not serving}, or an exit code
- * such as {@code exit 1}. {@code apply} and {@code replace} warn of a redirect only after a success, and keep their
- * exit codes. For a unit without a process, {@code apply} waits up to 2 s for the first result.
+ * such as {@code exit 1}. {@code apply} and {@code replace} warn of a probe that passes only by a redirect. They do so
+ * only after a success, and the warning does not change their exit code. For a unit without a process, {@code apply}
+ * waits up to 2 s for the first result.
  */
 public final class ProbeFindings {
     /** Redirect warnings, by the manifest key of the probe. */

@@ -116,8 +116,8 @@ public final class UnitProbes {
     }
 
     /**
-     * Passes a result to the listener. A failure below the threshold leaves the readiness unchanged, because the
-     * previous keeper may have seen the earlier failures.
+     * Passes a result to the listener. A failure below the threshold leaves the readiness unchanged, and does not count
+     * as ready: the process may already be unready, because of failures that the previous keeper has counted.
      */
     private static void reportReadiness(PeriodicProbe.Result result, Listener listener) {
         result.problem("ready").ifPresent(listener::failed);
@@ -132,7 +132,10 @@ public final class UnitProbes {
                 .thenApplyAsync(outcome -> listener.isPausedByKeeper() ? ProbeOutcome.PASSED : outcome, context.loop());
     }
 
-    /** Runs the start probe for a {@link FreshProbeRequirement}, at a short fixed interval instead of the configured one. */
+    /**
+     * Probes the process so that it can meet a {@link FreshProbeRequirement}, which asks for a success after a given
+     * time. Uses the same probe as during the start, at a short fixed interval instead of the configured one.
+     */
     public void prove(FreshProbeRequirement proof, ProcessId process, Map<String, Integer> ports, Instant now) {
         proving.probeIfDue(now, () -> run(startProbe, process, ports), result -> {
             if (result.success()) {

@@ -85,7 +85,7 @@ public final class ProcessDriver {
         environment.orElseThrow().setUpProbe(probe, process.manifest(), process.ports());
     }
 
-    /** Determines the variables and the user of an adopted process. Until that succeeds, no probe can judge the process. */
+    /** Determines the variables and the user of an adopted process. Until that succeeds, the process is not probed. */
     public void lookUpEnvironment(Instant now) {
         if (environment.isEmpty() && now.isAfter(nextLookup)) {
             try {
@@ -204,7 +204,10 @@ public final class ProcessDriver {
                         : ProcessFamily.ofLeader(processes, id));
     }
 
-    /** Returns the exit when the process has ended. After a planned end, the processes that remain have to end, too. */
+    /**
+     * Returns the exit once the process has ended. After a planned stop, it also waits until the remaining processes of
+     * the session have ended.
+     */
     public Optional<Exit> pollExit(Instant now) {
         reapChild();
         reapStopCommand();

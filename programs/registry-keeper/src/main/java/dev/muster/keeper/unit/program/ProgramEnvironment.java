@@ -38,8 +38,9 @@ record ProgramEnvironment(Map<String, String> variables, Optional<Account> accou
 
     /**
      * Determines the environment of an adopted process, whose environment files may have changed or been deleted since
-     * its start. A process can overwrite its own variables, so commands that run as root take none from a process that
-     * has dropped its privileges.
+     * its start. The variables are therefore taken from the running process, with one exception: if the unit's commands
+     * run as root and the process has dropped its privileges, only the files are used, because a process can overwrite
+     * its own variables.
      */
     static ProgramEnvironment adopted(Manifest manifest, Optional<ProcessId> process, Processes processes)
             throws IOException {
@@ -98,8 +99,8 @@ record ProgramEnvironment(Map<String, String> variables, Optional<Account> accou
     }
 
     /**
-     * Gives a probe command the unit's directory, variables and user. Without {@code user} and {@code environment-file}
-     * it gets none of them, as up to release 0.5.0.
+     * Gives a probe command the unit's directory, variables and user. If the manifest has neither {@code user} nor
+     * {@code environment-file}, the command is left unchanged, for compatibility with Muster 0.5.0 and older.
      */
     void setUpProbe(ProcessBuilder probe, Manifest manifest, Map<String, Integer> ports) {
         if (account.isPresent() || !manifest.launch().environmentFiles().isEmpty()) {

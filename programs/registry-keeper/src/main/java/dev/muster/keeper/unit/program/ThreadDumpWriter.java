@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
  * from the log to a separate file. Has a short timeout and throws no exception, because the process is about to be
  * killed. Thread-safe.
  *
- * <p>The id of the incident {@code process_hung} has the number of the following start, and not that in the name of the
- * dump.
+ * <p>The file name of the dump has the start number of the hung process, whereas the id of the incident
+ * {@code process_hung} has the number of the next start.
  */
 final class ThreadDumpWriter {
     private static final Logger LOG = LoggerFactory.getLogger(ThreadDumpWriter.class);

@@ -31,9 +31,10 @@ import org.slf4j.LoggerFactory;
  * Stops the processes whose start the previous keeper could not store, so that a unit never runs twice. They are not adopted, because
  * their ports and their manifest are unknown.
  *
- * <p>Such a process has the mark of a later start than the stored ones. A program that sets its process title erases its mark, so the
- * keeper also puts the process id into the name of an empty file, which most full file systems still allow. Confined to the keeper's
- * event loop.
+ * <p>Such a process is recognized by its marker variable, which has a higher start number than the stored ones. A
+ * program that sets its process title erases that variable. So a keeper that cannot write the state file also creates a
+ * note: an empty file with the process id in its name, which most full file systems still allow. Confined to the
+ * keeper's event loop.
  *
  * <p>Such a process gets no drain, and its unit is then started again.
  */
@@ -54,7 +55,7 @@ public final class UnrecordedProcesses {
     private final List<ProcessFamily> stopping = new ArrayList<>();
     private Instant killAt = Instant.MAX;
 
-    /** Reads the notes of the previous keeper. */
+    /** Finds the empty files in whose names the previous keeper has recorded the processes that it could not store. */
     public UnrecordedProcesses(String unit, KeeperContext context) throws IOException {
         this.context = context;
         this.directory = context.data().resolve("units");
@@ -71,7 +72,9 @@ public final class UnrecordedProcesses {
         return unit + NOTE + id.boot() + "+" + id.pid() + "+" + id.startTicks();
     }
 
-    /** Parses the file name of a note; empty if it is not a note of this unit. */
+    /**
+     * Returns the process id in a file name that {@link #noteOf} has created for this unit; empty for any other name.
+     */
     public static Optional<ProcessId> noted(String unit, String file) {
         return Optional.of(file)
                 .filter(name -> name.startsWith(unit + NOTE))
@@ -80,7 +83,10 @@ public final class UnrecordedProcesses {
                 .map(id -> new ProcessId(id.group(1), Long.parseLong(id.group(2)), Long.parseLong(id.group(3))));
     }
 
-    /** Creates a note for a process that the unit's file may lack, so that the next keeper finds it. */
+    /**
+     * Creates an empty file whose name identifies a process that the unit's state file may lack, so that the next
+     * keeper finds the process.
+     */
     public void note(ProcessId id) {
         if (!notes.containsKey(id) && context.processes().isAlive(id)) {
             Path file = directory.resolve(noteOf(unit, id));
