@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The bridges that the configuration of a node asks for. The node also works without them, so a port that cannot be opened is only
- * a warning. Thread-safe.
+ * The bridges (compatibility APIs for Eureka, Consul, DNS and xDS) that the configuration of a node enables. The node also works
+ * without them, so a port that cannot be opened is only a warning. Thread-safe.
  */
 final class Bridges implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Bridges.class);
@@ -110,8 +110,8 @@ final class Bridges implements AutoCloseable {
     }
 
     /**
-     * Runs {@code onChange} after each applied change and contains its failures. It runs on the thread that applies the log, where any
-     * failure would end the node.
+     * Runs {@code onChange} after each applied change, and catches its exceptions. They must not propagate, because
+     * {@code onChange} runs on the thread that applies the log, where any failure would end the node.
      */
     static void follow(Replica replica, Runnable onChange) {
         FaultBarrier faults = new FaultBarrier();

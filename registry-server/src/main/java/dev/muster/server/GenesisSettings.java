@@ -9,7 +9,7 @@ import dev.muster.reserved.FeatureLevels;
 import dev.muster.server.config.ServerConfig;
 import dev.muster.server.memory.HeapShares;
 
-/** Creates the first content of a new cluster from the configuration of a founder. Stateless. */
+/** Creates the genesis (the id and the initial settings of a new cluster) from the configuration of a founding node. Stateless. */
 final class GenesisSettings {
     /** The common name of the certificate that {@code muster tls init} issues for the first operator. */
     private static final String OPERATOR = "operator";

@@ -9,8 +9,9 @@ import dev.muster.server.rpc.CallAborts;
 import java.util.Set;
 
 /**
- * Drops the errors that gRPC logs for a request that it cannot parse, and for a call that ends with unsent data.
- * The call fails, and the node has no defect. Any client could otherwise fill the log with stack traces. Stateless.
+ * Drops the errors that gRPC logs for a request that it cannot parse, and for a call that ends with unsent data. These errors
+ * fail only that call, and indicate no defect of the node. Without the filter, any client could fill the log with stack traces.
+ * Stateless.
  */
 final class GrpcLogFilter extends Filter<ILoggingEvent> {
     private static final Set<String> MESSAGES = Set.of(

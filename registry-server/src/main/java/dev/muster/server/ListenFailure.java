@@ -14,7 +14,11 @@ final class ListenFailure {
     private ListenFailure() {}
 
     /**
-     * The cause and its correction, as text for the operator; {@code message} is the message of the operating system. The mode {@code --dev} has no peers. */
+     * Returns the cause of the failure and its correction, as text for the operator.
+     *
+     * @param message the error message of the operating system
+     * @param isDev whether the node runs with {@code --dev}; it then has no peers, so the text does not mention that setting
+     */
     static String reason(String host, String message, boolean isDev) {
         String settings = isDev ? "`listen`" : "`peers` or `listen`";
         InetAddress address;

@@ -43,7 +43,7 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Validates requests without the state.
+ * Validates requests by the rules that do not depend on the state of the registry.
  *
  * <p>Each method returns normally if the request is valid. Otherwise it throws a {@link Rejection} that names the first
  * invalid field. The server validates a request before it enters the log, to answer early. {@code Registry#apply}
@@ -106,8 +106,8 @@ public final class Validation {
     }
 
     /**
-     * Whether overrides are supported: values that others have set are kept apart from those of the process, and
-     * updates keep the system metadata.
+     * Whether the feature level supports overrides. With overrides, the values that others (such as an operator) have set on an
+     * instance are stored apart from the values of the instance's own process, and updates keep the system metadata.
      */
     public boolean hasOverrides() {
         return level >= Maintenances.FEATURE_LEVEL;
@@ -121,7 +121,7 @@ public final class Validation {
         return level >= required;
     }
 
-    /** Rejects something that a lower feature level does not support. */
+    /** Rejects the feature named by {@code what} if the active feature level is below {@code required}. */
     void requireLevel(int required, String what) {
         if (level < required) {
             throw unsupported(what);
@@ -139,13 +139,16 @@ public final class Validation {
         instances.instance(InstanceValues.of(request.getInstance()));
     }
 
-    /** Checks a registration without its instance. */
+    /** Checks the fields of a registration, except for the instance that it contains. */
     public void registration(Registration request) {
         registration(request, request.hasAbsent());
         absent(request.getAbsent(), request.getSupersedes());
     }
 
-    /** Rejects the unknown field with the lowest number. Below level 3, {@code absent} counts as unknown, whatever its value is. */
+    /**
+     * Rejects a registration with unknown fields, and names the one with the lowest number. Below feature level 3, the field
+     * {@code absent} counts as unknown, whatever its value is.
+     */
     private void registration(MessageOrBuilder request, boolean hasAbsent) {
         int tooNew = hasAbsent && level < FeatureLevels.REGISTER_IF_ABSENT ? RegisterRequest.ABSENT_FIELD_NUMBER : 0;
         rejectUnknownField(lowest(lowestUnknownField(request), tooNew), "register");
@@ -360,7 +363,10 @@ public final class Validation {
         ttlMillis(request.getTtlMillis());
     }
 
-    /** Checks a command without its operation. */
+    /**
+     * Checks that a command has no unknown fields, and that the feature level supports its type of operation. Does not check the
+     * content of the operation.
+     */
     public void command(Command command) {
         rejectUnknownFields(command, "command");
         int required = switch (command.getOpCase()) {
@@ -381,8 +387,8 @@ public final class Validation {
     }
 
     /**
-     * Whether an instance is stored with the encoding of the request. From level 2 on the registry encodes every
-     * instance itself.
+     * Whether an instance is stored in the encoding in which the request contained it. That is so only at feature level 1; from
+     * level 2 on, the registry encodes every instance itself.
      */
     public boolean keepsEncoding() {
         return level == 1;
@@ -459,7 +465,7 @@ public final class Validation {
         TextRules.checkText("stamp.node", stamp.getNode(), Limits.MAX_SHORT_NAME_CHARS);
     }
 
-    /** Checks the key of a request, and that the command may have one. */
+    /** Checks the idempotency key of a command, and that the command may have one. */
     public void requestKey(Command command) {
         requireLevel(FeatureLevels.IDEMPOTENCY_KEYS, "field " + Command.REQUEST_KEY_FIELD_NUMBER + " of command");
         if (command.getSession() != 0) {
@@ -468,7 +474,7 @@ public final class Validation {
         requestKey(command.getRequestKey());
     }
 
-    /** Checks the key of a request. */
+    /** Checks the idempotency key of a request. */
     public static void requestKey(String key) {
         TextRules.checkText("request_key", key, Limits.MAX_REQUEST_KEY_CHARS);
     }
@@ -486,7 +492,10 @@ public final class Validation {
         rejectUnknownField(lowestUnknownField(message), what);
     }
 
-    /** Like {@link #rejectUnknownFields}, for a level that knows only the fields up to this number. */
+    /**
+     * Rejects a message with unknown fields, or with a field whose number is above {@code lastKnown}, the last field that the
+     * feature level supports.
+     */
     void rejectFieldsAbove(int lastKnown, MessageOrBuilder message, String what) {
         int unknown = lowestUnknownField(message);
         for (FieldDescriptor field : message.getAllFields().keySet()) {
@@ -501,7 +510,7 @@ public final class Validation {
                 : message.getUnknownFields().asMap().keySet().iterator().next();
     }
 
-    /** Rejects the number of an unknown field. Accepts 0, which means that there is none. */
+    /** Throws the rejection for the unknown field with this number. Does nothing for 0, which means that no field is unknown. */
     void rejectUnknownField(int field, String what) {
         if (field != 0) {
             throw unsupported("field " + field + " of " + what);

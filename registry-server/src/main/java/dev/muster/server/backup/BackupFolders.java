@@ -44,12 +44,15 @@ public final class BackupFolders {
         }
     }
 
-    /** Matches the id suffix of the second instance that each folder registers. That instance stays when the backup process exits. */
+    /**
+     * Matches the suffix of the id of a backup folder's second instance. Each folder is registered as two instances: the first
+     * one ends with the backup process, and the second one stays after that process has exited.
+     */
     private static final Pattern LAST = Pattern.compile(BackupNames.LAST + "$");
 
     private BackupFolders() {}
 
-    /** Returns whether a request reads only the list of these folders. */
+    /** Returns whether the request is a lookup of the service under which backup folders are registered, in the current state. */
     public static boolean areReadBy(Object request) {
         return request instanceof LookupRequest lookup
                 && lookup.getNamespace().equals(SystemNames.NAMESPACE)

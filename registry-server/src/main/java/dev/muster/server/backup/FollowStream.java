@@ -18,9 +18,10 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A continuous backup for one client: a snapshot of the state, followed by each log entry that is applied to it. The client
- * position is a log index with its hash chain. There is no gap if the next entry was applied to a state with this chain.
- * After a gap, or if the client is too slow, the stream sends a new snapshot. Confined to one thread.
+ * A continuous backup for one client: a snapshot of the state, followed by each log entry that is applied to it. The position of
+ * the client is a log index and the chained hash of the state at that index. The next entry follows without a gap if it was
+ * applied to a state with the same hash. After a gap, or if the client is too slow, the stream sends a new snapshot. Confined to
+ * one thread.
  */
 public final class FollowStream {
     private static final int FRAME_BYTES = 512 * 1024;

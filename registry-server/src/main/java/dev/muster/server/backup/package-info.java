@@ -6,10 +6,10 @@
  * <p>{@code Backups/Follow} streams a state and then each entry. {@code EntryTail} keeps the last 8 MiB; a client that
  * was away longer gets a whole state.
  *
- * <p>{@code CriticalChanges} derives what a backup has to contain: a revision from the events, and a fingerprint from
- * the state, because a busy cluster forgets events. {@code Cluster/Status} tells both on request, without names,
- * because the roles {@code backup} and {@code keeper} may not list keyspaces. For changes of access it tells a further
- * fingerprint.
+ * <p>{@code CriticalChanges} defines the changes that a restore must not lose, such as those of
+ * keyspaces. It derives from the events which revision a backup needs. Because a busy cluster soon discards events, it also computes a
+ * fingerprint of the state. {@code Cluster/Status} returns both on request. It names no keyspaces, because the roles
+ * {@code backup} and {@code keeper} may not list them. A second fingerprint covers the access rules.
  */
 @NullMarked
 package dev.muster.server.backup;

@@ -44,7 +44,10 @@ public final class CheckCensus {
         return counts;
     }
 
-    /** Returns a sentence for each reason why checks do not run, or why their results wait. They name no services, because the status of a node is public. */
+    /**
+     * Returns one warning for each reason why health checks do not run, or why their failures are being held back. The warnings
+     * name no services, because the status of a node is public.
+     */
     public synchronized List<String> warnings() {
         Map<CheckState, List<String>> groups = groupsByState();
         List<String> waiting = waitingGroups();
@@ -68,7 +71,10 @@ public final class CheckCensus {
                 .toList();
     }
 
-    /** Returns the group of each check whose failure is being held back. Only checks that a running checker covers count. */
+    /**
+     * Returns the checker group of each check that fails while its instance is still up, because its checker delays marking the
+     * instance as down. Includes only checks for which a running checker is responsible.
+     */
     private List<String> waitingGroups() {
         RunningCheckers checkers = new RunningCheckers(newest.get());
         return checks.entrySet().stream()

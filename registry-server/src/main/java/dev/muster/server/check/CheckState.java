@@ -22,7 +22,7 @@ public enum CheckState {
     /** The instance is in maintenance, so the result does not matter yet. */
     MAINTENANCE;
 
-    /** Returns the state that the check has while a checker is responsible for it. */
+    /** Returns the state of the instance's check, assuming that a checker is responsible for it. Never returns {@link #UNATTENDED}. */
     public static CheckState of(Instance instance) {
         if (instance.getOverrides().getMaintenance()) {
             return MAINTENANCE;

@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Builds the bounded answers about expiring credentials. Pure functions. */
+/** Builds the responses that list expiring credentials, with a limited number of entries each. Pure functions. */
 public final class ExpiryReports {
     static final int MAX_LISTED = 200;
 
@@ -32,7 +32,10 @@ public final class ExpiryReports {
                 .build();
     }
 
-    /** Joins the answers of nodes. Nodes may omit the same entries, so only the largest total is certain. */
+    /**
+     * Merges the responses of several nodes. Their counts of omitted entries are not added up, because the nodes may have omitted
+     * the same credentials. The merged count is therefore only a lower bound.
+     */
     public static ListExpiringResponse merge(List<ListExpiringResponse> answers) {
         Map<List<Object>, ExpiringCredential> distinct = new LinkedHashMap<>();
         for (ListExpiringResponse answer : answers) {

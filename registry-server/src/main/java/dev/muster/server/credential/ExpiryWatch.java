@@ -19,22 +19,22 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the credentials that clients of this node use and that expire within 30 days. Clients that share a credential
- * are one entry. Thread-safe; the use of a known credential, or of one that lasts longer, takes no lock.
+ * Remembers the credentials that clients of this node use and that expire within 30 days. Clients that share a credential are one
+ * entry. Thread-safe; recording a use takes no lock if the credential already has an entry, or is valid for more than 30 days.
  *
  * <p>An entry stays for a day after its last use, so that it covers a daily job and a client that the expiry has cut off. It
  * goes sooner if the credential is revoked, or if its client presents a later certificate.
  *
- * <p>The entry of a renewed certificate goes 2 minutes after its last use, if the same address presents the new one. A
- * credential that is valid for 3 days or less in total is short-lived, and also goes 2 minutes after its last use. A
- * node cannot know the age of a token, so it also counts one as short-lived that had at most 3 days left at the start
- * of the node. A node keeps 2,000 entries: those that expire first, short-lived ones last.
+ * <p>The entry of a renewed certificate goes 2 minutes after its last use, if the same address presents the new one. A credential
+ * that is valid for 3 days or less in total is short-lived, and also goes 2 minutes after its last use. A node cannot know the
+ * age of a token, so it also counts one as short-lived that had at most 3 days left at the start of the node. A node keeps at
+ * most 2,000 entries. Beyond that it evicts short-lived credentials first, and then those that expire last.
  */
 public final class ExpiryWatch {
     public static final String CERTIFICATE = "certificate";
     public static final String TOKEN = "token";
 
-    /** How often {@link #sweep} has to run. An open connection has to report its certificate as often. */
+    /** The interval at which {@link #sweep} has to be called, and {@link #onCertificate} for each open connection with a certificate. */
     public static final Duration INTERVAL = Duration.ofMinutes(1);
 
     static final int MAX_ENTRIES = 2_000;
@@ -64,8 +64,8 @@ public final class ExpiryWatch {
             .thenComparing(use -> use.key, BY_NAME));
 
     /**
-     * The credentials that had more than a short lifetime left in some sweep. The access rules do not record when a token was created,
-     * so this is the only evidence that it is long-lived.
+     * The credentials that had more than three days of validity left at some call of {@link #sweep}. The access rules do not
+     * record when a token was created, so this is the only evidence that a token is long-lived.
      */
     private volatile Set<Key> longLived = Set.of();
 
@@ -164,7 +164,10 @@ public final class ExpiryWatch {
         byUrgency.remove(use);
     }
 
-    /** Forgets what is no longer used or was revoked, and notes which credentials of these rules are long-lived. */
+    /**
+     * Removes the entries of credentials that are no longer used or were revoked, and records which credentials in the access
+     * rules are long-lived.
+     */
     public void sweep(AccessControl access) {
         long now = clockMillis.getAsLong();
         Set<Key> lasting = new HashSet<>();

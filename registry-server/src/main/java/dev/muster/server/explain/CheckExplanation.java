@@ -55,7 +55,10 @@ record CheckExplanation(RunningCheckers checkers) {
                 : result.sentence();
     }
 
-    /** The result of a checker says only that a check is invalid, and not why. */
+    /**
+     * Returns why the declaration of a check is invalid; empty if it is valid. The node parses the declaration itself, because
+     * the result that a checker reports says only that the check is invalid, and not why.
+     */
     private static Optional<String> fault(String declaration, Instance instance) {
         try {
             var unused = Check.parse(declaration)

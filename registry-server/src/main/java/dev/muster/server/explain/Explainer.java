@@ -100,7 +100,7 @@ public record Explainer(EventHistory history, RegistryState state, LookupRequest
                         eventBytes + pastBytes));
     }
 
-    /** Returns the newest event of this type for each lease, or none if nothing needs them. */
+    /** Returns the newest event of this type for each lease, by lease id. Returns an empty map without a search unless {@code needed}. */
     private CompletableFuture<Map<Long, Event>> byLease(boolean needed, EventType type) {
         return needed
                 ? newest(EventFilter.newBuilder().addTypes(type))

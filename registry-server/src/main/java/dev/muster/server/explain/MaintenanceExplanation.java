@@ -13,7 +13,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Adds to an explanation the maintenance that covers its instance, or during which it ended. Immutable. */
+/** Extends the explanation of an instance with the maintenance that covers the instance, or during which the instance ended. Immutable. */
 record MaintenanceExplanation(Catalog catalog, Maintenances known, ServiceName service, int featureLevel) {
     Explanation addTo(Explanation explanation) {
         if (explanation.hasMaintenance()) {
@@ -23,7 +23,8 @@ record MaintenanceExplanation(Catalog catalog, Maintenances known, ServiceName s
         if (explanation.getRegistered()) {
             return wasCovered ? with(explanation, "it is in", covering(explanation)) : explanation;
         }
-        // An older incarnation of a registered instance is not missing.
+        // If the id is still registered, this explanation is about an older incarnation, and the instance is not
+        // missing.
         boolean isMissing = explanation.hasInstance() && catalog.instance(name(explanation)) == null;
         MaintenanceRecord present = isMissing ? covering(explanation) : null;
         if (present != null) {
@@ -60,7 +61,10 @@ record MaintenanceExplanation(Catalog catalog, Maintenances known, ServiceName s
                 + confirmation(record) + ")";
     }
 
-    /** Says whether the maintenance is confirmed. Empty at older feature levels, and for a whole service, which needs no confirmation. */
+    /**
+     * Returns the text that says whether the operator has confirmed that the maintenance may leave a service without a serving
+     * instance. Empty at feature levels without confirmations, and for the maintenance of a whole service, which needs none.
+     */
     private String confirmation(MaintenanceRecord record) {
         MaintenanceScope scope = record.getScope();
         if (featureLevel < Maintenances.GUARDS_FEATURE_LEVEL

@@ -26,7 +26,7 @@ final class OverrideExplanation {
         if (overrides.getSuspected()) {
             text.add("crash detection hides it until its client returns or its lease ends");
         } else if (overrides.getOwnStatus() != Status.STATUS_UNSPECIFIED) {
-            // Checkers record results for an instance that drains, but set no status.
+            // While an instance drains, its checker still records results, but does not change its status.
             String remark = SystemMetadata.isChecked(explanation.getInstance())
                     ? ", which its check does not change meanwhile"
                     : "";

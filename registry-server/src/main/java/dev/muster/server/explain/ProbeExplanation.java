@@ -14,12 +14,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Adds to the explanation of an instance that is down what its keeper has reported about its probes. Immutable. */
+/** Extends the explanation of an instance that is down with the last failed probe that its keeper has reported. Immutable. */
 final class ProbeExplanation {
     private static final Set<String> KINDS =
             Set.of(IncidentType.PROCESS_UNREADY.eventKind(), IncidentType.PROCESS_HUNG.eventKind());
 
-    /** The newest report about each instance since it was last up or removed. A report may overtake the update to DOWN. */
+    /**
+     * The newest keeper report of a failed probe since the instance was last up or removed, by instance id. Reports from before
+     * the update to DOWN count too, because a report can arrive before that update.
+     */
     private final Map<String, Event> reports = new HashMap<>();
 
     /** {@code events} are those about the instances of one service, the newest one first. */

@@ -34,11 +34,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Concludes from events why a lookup returns instances or omits them. Immutable.
  *
- * <p>The node does this because it has the state and the events of one moment, and so that the command line, the
- * console and HTTP give the same answer.
+ * <p>This runs on the node and not in the clients, because the node has a state and the events that match it, and so that the
+ * command line, the console and HTTP give the same answer.
  */
 final class ServiceHistory {
-    /** The reasons that a keeper's report replaces, because the keeper knows more about such instances than the registry. */
+    /**
+     * The reasons for the absence of an instance that a report of its keeper overrides, because in these cases the keeper knows
+     * more than the registry.
+     */
     private static final Set<ExplanationReason> ENDED = EnumSet.of(
             ExplanationReason.EXPLANATION_REASON_DEREGISTERED,
             ExplanationReason.EXPLANATION_REASON_EXPIRED,
@@ -47,7 +50,10 @@ final class ServiceHistory {
 
     /** The events of each instance by incarnation, the newest incarnation and event first. */
     private final Map<String, List<List<Event>>> incarnations = new TreeMap<>();
-    /** The newest client event of each instance, among the events that supersede an earlier keeper report. */
+    /**
+     * For each instance id, the newest event published by a client that is a keeper's report of a process exit, or that makes
+     * such a report outdated.
+     */
     private final Map<String, Event> reports = new TreeMap<>();
 
     private final Map<Long, Event> holds;
@@ -248,8 +254,9 @@ final class ServiceHistory {
     }
 
     /**
-     * Names who caused the event. If an instance belongs to a session, an update outside of sessions comes from an operator and not
-     * from the process. The end of maintenance can also come from the leader.
+     * Returns who caused the event, marked as "an operator" if it is an update without a session of an instance that has a lease:
+     * such an update does not come from the instance's process. Updates by crash detection and updates during maintenance are not
+     * marked, because they can also come from the leader.
      */
     private static String actor(Instance instance, Event event) {
         boolean isOperator = event.getType() == EventType.EVENT_TYPE_INSTANCE_UPDATED
@@ -301,7 +308,10 @@ final class ServiceHistory {
         return because(keeper, ExplanationReason.EXPLANATION_REASON_KEEPER_LOST, text, last);
     }
 
-    /** Returns what a keeper reported about an instance that is not registered, or else what is known. */
+    /**
+     * Returns the explanation of an unregistered instance according to its keeper's report. Returns {@code known}, the
+     * explanation from the registry's own events, if the event is no such report or does not override that explanation.
+     */
     private static @Nullable Explanation reported(@Nullable Explanation known, Event report) {
         KeeperReport meaning = KeeperReport.of(report);
         if (meaning == null || (known != null && !ENDED.contains(known.getReason()))) {
@@ -322,7 +332,12 @@ final class ServiceHistory {
                 .build();
     }
 
-    /** Explains why an instance is not registered. The detail is an event with the cause and the actor. */
+    /**
+     * Builds the explanation of why an instance is not registered.
+     *
+     * @param event the event that is attached to the explanation
+     * @param detail the event that supplies the instance id, the cause and the actor
+     */
     private static Explanation.Builder because(Event event, ExplanationReason reason, String text, Event detail) {
         return Explanation.newBuilder()
                 .setId(detail.getKey().getId())

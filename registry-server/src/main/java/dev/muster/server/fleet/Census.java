@@ -16,7 +16,8 @@ import java.util.Map;
  * Immutable.
  *
  * @param isComplete whether it knows all losses of the last day
- * @param incidents see {@link IncidentCounts}; these are totals, whatever the caller may read
+ * @param incidents the number of incidents of each kind that keepers have reported in the last hour, in the whole fleet and
+ *     regardless of the caller's permissions
  */
 public record Census(
         long revision,
@@ -69,7 +70,10 @@ public record Census(
         return of(view.unrestricted());
     }
 
-    /** Returns the estimated heap usage. It includes the names, because the state may stop sharing them. */
+    /**
+     * Returns the estimated heap usage in bytes. It includes the names of the services and hosts, because the census may retain
+     * them after the registry state has dropped them.
+     */
     public long heapBytes() {
         long bytes = (long) ROW_BYTES * (services.size() + hosts.size());
         for (Row<ServiceName> row : services) {

@@ -22,7 +22,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Answers requests about the fleet from one state, and from the events up to exactly that state.
+ * Answers requests for an overview of the fleet: all services, hosts and lost instances. Each answer is computed from one
+ * registry state and from the events up to exactly that state.
  *
  * <p>It does not listen to the replica. The first request reads a day of events into a {@link FleetHistory}, and later ones read only what
  * is new. When nobody has asked for a while, it forgets everything. So writes and idle nodes pay nothing, and nothing has to be
@@ -44,7 +45,10 @@ public final class Fleet {
     private static final int SERVICE_BYTES = 160;
     private static final int LOSS_BYTES = 480;
 
-    /** How many times as large as in the state a report about a unit is while an answer is computed, with its problems. */
+    /**
+     * The factor by which a keeper's report about a unit grows over its size in the registry state when it is decoded for an
+     * answer, including the problems that are derived from it.
+     */
     private static final int DECODED_REPORT_FACTOR = 3;
 
     private final Supplier<RegistryState> newest;
@@ -56,7 +60,7 @@ public final class Fleet {
 
     private record Round(RegistryState state, Inventory inventory) {}
 
-    /** The requests for the next round. */
+    /** The requests that wait for the next round. A round reads the state and the new events once, for all its requests. */
     private final List<CompletableFuture<Round>> waiting = new ArrayList<>();
 
     private FleetHistory journal;
@@ -87,8 +91,8 @@ public final class Fleet {
     }
 
     /**
-     * Computes an answer from a state that is at least as new as the present one. Cancel or fail the result if the caller
-     * has gone: an answer can take a second, in which all others wait.
+     * Computes an answer from a state that is at least as new as the present one. Cancel or fail the result if the caller has
+     * gone: computing an answer can take a second, and all other requests wait meanwhile.
      *
      * @param identity the principal of the caller
      * @param ageMillis the age of the present state, or -1; 0 for a linearizable read

@@ -28,7 +28,7 @@ final class FleetHistory {
     /** Heap size required per retained loss, chosen so that a heap of 512 MiB keeps the full history. */
     private static final int HEAP_BYTES_PER_LOSS = (512 << 20) / MAX_LOSSES;
 
-    /** Estimated heap bytes per loss, assuming that it shares neither its profile nor its service name. */
+    /** Estimated heap bytes per loss, assuming that it shares neither its {@link InstancePlacement} nor its service name. */
     private static final int LOSS_BYTES = 564;
 
     private static final int TRANSITION_BYTES = 240;
@@ -95,8 +95,9 @@ final class FleetHistory {
     }
 
     /**
-     * Returns the time of an event, by the wall clock of the leader if that is plausible. After all nodes were off, the registry clock
-     * catches up by an hour with each change, so by that clock the losses at startup would at once be days old.
+     * Returns the time of an event by the wall clock of the leader if that time is plausible, and otherwise by the registry
+     * clock. The registry clock is not preferred because it lags after all nodes were off, and then catches up by an hour with
+     * each change. Losses at startup would thus seem days old at once.
      */
     private static long timeOf(Event event, long wallMillis) {
         long leaderMillis = Details.leaderTimeMillis(event).orElse(Long.MAX_VALUE);
@@ -152,8 +153,9 @@ final class FleetHistory {
     }
 
     /**
-     * Whether maintenance had begun before the event. The report of a keeper does not say so, but the removal before it does. If any
-     * maintenance has ended since, it may have been this one.
+     * Whether the instance was in maintenance when the event happened. A keeper's report does not contain that information, so it
+     * is taken from the preceding removal of the instance. If any maintenance has ended since that removal, the result is false,
+     * because it may have been the maintenance of this instance.
      */
     private boolean isPlanned(InstanceName name, Event event) {
         if (KeeperReport.of(event) != null) {
@@ -202,7 +204,10 @@ final class FleetHistory {
         return sequence;
     }
 
-    /** The sequence number of the last missing event, if fetching it would extend the coverage; otherwise 0. */
+    /**
+     * The sequence number of the last event of the newest gap, if that gap is within the last day and another node may have the
+     * event; otherwise 0.
+     */
     long missingSequence() {
         return gapMillis > nowMillis - DAY_MILLIS ? gapSequence : 0;
     }

@@ -25,7 +25,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds the problems of hosts, units, services and backups that a caller may see. Valid as long as its view. */
+/** Finds the problems of hosts, units, services and backups that a caller may see. Valid only as long as its {@link VisibleFleet}. */
 public final class FleetProblems {
     /** The maximum number of names in one text. */
     private static final int MAX_NAMED = 5;
@@ -52,7 +52,8 @@ public final class FleetProblems {
      * Returns the problems of the fleet together with those of the nodes.
      *
      * @param nodeHosts the host of each member, by the name of the node
-     * @param ofNodes what the nodes have found; maintenance of their hosts is applied to these
+     * @param ofNodes the problems that the nodes have found; those of a node whose host is in maintenance get the lowest
+     *     severity, unless they make writes fail
      */
     public static List<Problem> of(VisibleFleet view, Map<String, String> nodeHosts, Collection<Problem> ofNodes) {
         FleetProblems problems = new FleetProblems(view, nodeHosts);
@@ -94,7 +95,7 @@ public final class FleetProblems {
                         .add(unit);
                 addDrift(unit);
             }
-            // The loss of its host has not repaired a unit, so its last known fault stays.
+            // A unit on a lost host keeps its last reported fault, because losing the host has not repaired the unit.
             if (machine.isCurrent() || isLost(machine)) {
                 addFault(unit);
             }
@@ -246,7 +247,8 @@ public final class FleetProblems {
 
     private void addDownService(Tally<ServiceName> service) {
         ServiceName name = service.name();
-        // A service that registers itself usually has the name of its manifest.
+        // If no unit registers the service, use the units of the manifest with the same name: a service that registers
+        // itself usually has the name of its manifest.
         List<UnitView> units = byService.getOrDefault(name, byManifest.getOrDefault(name.service(), List.of()));
         Optional<Machine> lostHost = Stream.concat(
                         units.stream().map(UnitView::machine),

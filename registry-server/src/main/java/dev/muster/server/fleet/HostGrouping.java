@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Joins the names and addresses of each machine to one host. That host is the address at which most of the machine's services are
- * registered, because requests for the instances of a host take an address. Immutable.
+ * Maps all names and addresses of a machine to one host name, so that the machine is listed once. It chooses the address at which
+ * most of the machine's services are registered, because a request for the instances of a host takes an address. Immutable.
  */
 final class HostGrouping {
     /** Leaves each name and address as a host of its own. */
     static final HostGrouping NONE = new HostGrouping(false);
 
-    /** The endpoint of Muster's programs that have no port, such as backups. */
+    /** The placeholder host in the endpoints of Muster's own programs that listen on no port, such as backup processes. */
     private static final String PLACEHOLDER = "localhost";
 
     private final boolean hidesPlaceholder;
@@ -57,7 +57,7 @@ final class HostGrouping {
         return grouping;
     }
 
-    /** Returns the different hosts at which an instance or a loss counts. */
+    /** Returns the distinct hosts under which an instance or a lost instance with this placement is listed. */
     List<String> hostsOf(ServiceName service, InstancePlacement placement) {
         return !hidesPlaceholder
                 ? placement.hosts()

@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Groups the instances and losses of some services by host, ordered by host name. A fleet of pods has as many hosts as instances, so
- * the tallies are created lazily. Valid as long as its view.
+ * Groups the instances and losses of some services by host, ordered by host name. A fleet of pods has as many hosts as instances,
+ * so the tallies are created lazily. Valid only as long as its {@link VisibleFleet}.
  */
 final class HostTallies implements Iterable<Tally<String>> {
     /** An instance or a loss at a host, or neither for a host that is only in maintenance. */

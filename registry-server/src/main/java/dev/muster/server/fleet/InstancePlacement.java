@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The hosts, zone and version of an instance. Equal profiles are mostly shared. Immutable.
+ * The hosts, zone and version of an instance. Instances with equal placements usually share one object. Immutable.
  *
  * @param hosts the different hosts of its endpoints, in canonical form
  */
@@ -24,8 +24,8 @@ record InstancePlacement(List<String> hosts, String zone, String version) {
     private static final int OBJECT_BYTES = 48;
 
     /**
-     * A direct-mapped cache of recent small profiles, for sharing. An interner would add a third to the size of each profile in a fleet
-     * in which all differ.
+     * A direct-mapped cache of recent small placements, through which equal ones are shared. It is not an interner, which would
+     * add a third to the size of each placement in a fleet in which all placements differ.
      */
     private static final AtomicReferenceArray<@Nullable InstancePlacement> RECENT = new AtomicReferenceArray<>(4_096);
 
@@ -53,14 +53,14 @@ record InstancePlacement(List<String> hosts, String zone, String version) {
         return this;
     }
 
-    /** Estimated heap bytes of an unshared profile, without zone and version. */
+    /** Estimated heap bytes of an unshared placement, without zone and version. */
     int heapBytes() {
         return OBJECT_BYTES + hosts.stream().mapToInt(HeapBytes::name).sum();
     }
 
     /**
-     * The weight of a history entry with this profile and {@code textChars} further characters. A typical entry weighs 1 and larger
-     * ones more, so the entry limits of the history also bound its bytes.
+     * The weight of a history entry with this placement and {@code textChars} further characters. A typical entry weighs 1 and
+     * larger ones more, so the entry limits of the history also bound its bytes.
      */
     int weightWith(int textChars) {
         int bytes = textChars + 2 * (zone.length() + version.length());

@@ -3,9 +3,9 @@ package dev.muster.server.fleet;
 
 import dev.muster.server.check.CheckState;
 
-/** The states by which metrics count instances and losses. Each is in exactly one. */
+/** The states by which metrics count registered and lost instances. Each instance is in exactly one state. */
 public enum InstanceState {
-    /** Up, with a weight above 0, and not held. */
+    /** Up, with a weight above 0, and not held (kept listed by the expiry budget although its lease has expired). */
     SERVING,
     ZERO_WEIGHT,
     STARTING,

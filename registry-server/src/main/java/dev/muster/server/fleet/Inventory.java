@@ -23,12 +23,15 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The registered instances without locks and reports about units, decoded as far as lists need it. Decodes only those that have changed. Not thread-safe. */
+/**
+ * A cache of the registered instances, decoded as far as the lists of the fleet need them. It omits the instances that represent
+ * locks or keepers' reports about units. An update decodes only the instances that have changed. Not thread-safe.
+ */
 final class Inventory {
     /**
      * A registered instance.
      *
-     * @param check null if it has none that checkers run
+     * @param check the state of its health check; null if it has no check that checkers run
      */
     record Item(
             InstanceRecord instance,

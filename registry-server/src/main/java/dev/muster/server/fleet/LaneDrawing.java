@@ -20,12 +20,15 @@ final class LaneDrawing {
     private final long to;
 
     /**
-     * The start of the maintenance that now covers the loss, from which on the loss does not count; {@code Long.MAX_VALUE} if there is
-     * none.
+     * The time from which the instance is no longer drawn as lost: the start of the maintenance that now covers it.
+     * {@code Long.MAX_VALUE} if no maintenance covers it.
      */
     private final long lostUntil;
 
-    /** The instance as it was just before {@code end}. */
+    /**
+     * The status of the instance just before the time {@code end}, which moves backwards. The next three fields refer to that
+     * time, too.
+     */
     private Status status;
 
     private InstancePlacement profile;

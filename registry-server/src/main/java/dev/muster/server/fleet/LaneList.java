@@ -35,7 +35,8 @@ public final class LaneList {
         List<Loss> losses = view.losses(service::equals).filter(Loss::counts).toList();
         Tally<ServiceName> present = view.tally(service, losses);
         Map<String, Course> courses = courses(view, present, knownFrom);
-        // Drawings are large and are not retained, so those on the page are computed twice.
+        // Each lane is computed once to filter out the empty ones, and again if it is on the page. Keeping all of them
+        // would take too much memory.
         Page<Lane> page = Page.of(
                 courses.entrySet().stream()
                         .filter(course ->

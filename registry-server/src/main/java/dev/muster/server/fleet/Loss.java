@@ -11,11 +11,12 @@ import dev.muster.v1.ExplanationReason;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An instance that has ended without a request. Immutable.
+ * A lost instance: one that has ended without being deregistered on purpose, for example by expiry or a crash. A loss "counts",
+ * that is, it is shown as lost, until it is acknowledged, replaced by a new instance or excused by maintenance. Immutable.
  *
- * @param lease the lease that has expired; 0 if a checker has removed it, or only a keeper has reported the end
- * @param acknowledgedBy null while the loss counts
- * @param inMaintenance whether it does not count because of maintenance that has not ended
+ * @param lease the lease that has expired; 0 if a checker has removed the instance, or only a keeper has reported its end
+ * @param acknowledgedBy who has acknowledged the loss; null while the loss counts
+ * @param inMaintenance whether the loss does not count because of maintenance that has not ended
  */
 record Loss(
         InstanceName name,
@@ -26,7 +27,10 @@ record Loss(
         InstancePlacement profile,
         @Nullable String acknowledgedBy,
         boolean inMaintenance) {
-    /** Pseudo-actors for {@code acknowledgedBy}. Released clients know acknowledgement as the only way in which a loss stops counting. */
+    /**
+     * Values of {@code acknowledgedBy} for a loss that is excused by maintenance or replaced. Such a loss is presented as
+     * acknowledged, because clients of earlier releases know no other way in which a loss stops counting.
+     */
     private static final String MAINTENANCE = "maintenance";
 
     private static final String REPLACEMENT = "replacement";
@@ -68,7 +72,10 @@ record Loss(
                         false);
     }
 
-    /** Whether a keeper has reported it. That keeper restarts the same id, so no other instance replaces it. */
+    /**
+     * Whether the loss comes from a keeper's report that the process has ended. No other instance can replace such a loss,
+     * because the keeper restarts the process under the same id.
+     */
     boolean isReported() {
         return reason != ExplanationReason.EXPLANATION_REASON_LOST
                 && reason != ExplanationReason.EXPLANATION_REASON_EXPIRED
@@ -86,8 +93,8 @@ record Loss(
     }
 
     /**
-     * How many entries this loss counts as in the history limit. Only the cause of a keeper report adds to it, because expiries share
-     * their cause strings.
+     * How many entries this loss counts as towards the size limit of the history. The length of the cause is included only for a
+     * keeper's report, because the losses from expiries share their cause strings.
      */
     int weight() {
         return profile.weightWith(name.id().length() + (isReported() ? cause.length() : 0));

@@ -18,7 +18,10 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Groups the losses that count by their likely cause: a host that has lost several instances, or else their service. Stateless. */
+/**
+ * Groups the losses that still count (those not acknowledged, replaced or covered by maintenance) by their likely cause: by host
+ * if the host has lost several instances, and otherwise by service. Stateless.
+ */
 final class LossGroups {
     private static final String HOST = "host:";
 

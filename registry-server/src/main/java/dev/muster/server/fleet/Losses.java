@@ -22,8 +22,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The losses that follow from a series of events. The report of a keeper can arrive while its instance is registered; {@link VisibleFleet}
- * leaves these out. Not thread-safe.
+ * Tracks the lost instances that follow from a series of events. It can contain a loss for an instance that is still registered,
+ * because a keeper's report can arrive before the removal; {@link VisibleFleet} filters such losses out. Not thread-safe.
  */
 final class Losses {
     /**
@@ -37,7 +37,7 @@ final class Losses {
     /** The losses by instance, oldest first. */
     private final Map<InstanceName, Loss> byName = new LinkedHashMap<>();
 
-    /** The leases with which keepers were lost, the oldest one first. */
+    /** The ids of the leases that lost keepers had, the oldest one first. */
     private final Set<Long> keeperLeases = new LinkedHashSet<>();
 
     private final Interner<String> texts = Interners.newWeakInterner();
@@ -54,7 +54,7 @@ final class Losses {
     /**
      * Applies an event about an instance.
      *
-     * @param last finds the last data of that instance
+     * @param last supplies the last known hosts, zone and version of the instance
      * @param isPlanned whether the event has happened during its maintenance
      */
     void add(InstanceName name, Event event, long time, Supplier<InstancePlacement> last, boolean isPlanned) {
@@ -96,8 +96,9 @@ final class Losses {
     }
 
     /**
-     * Applies a client event. A keeper report creates a loss. As in explanations, a later client event can cancel a report, but not an
-     * expiry.
+     * Applies an event that a client has published. A keeper's report of a process exit creates a loss. As in {@code muster
+     * explain}, a later client event can remove a loss that only a report has created, but not one that comes from an expired
+     * lease.
      */
     private void reported(
             InstanceName name, Event event, long time, Supplier<InstancePlacement> last, boolean isPlanned) {
@@ -171,7 +172,7 @@ final class Losses {
         }
     }
 
-    /** The number of losses, of which large ones count several times. */
+    /** The total weight of the losses, by which their number is limited. A typical loss weighs 1, and one with long texts more. */
     int weight() {
         return weight;
     }
@@ -195,8 +196,8 @@ final class Losses {
     }
 
     /**
-     * Returns the reason of a loss, or KEEPER_LOST if its lease was that of a lost keeper. This is decided on read, because the
-     * keeper's event can follow those of its instances.
+     * Returns the reason of a loss, or KEEPER_LOST if its lease was that of a lost keeper. This is not decided when the loss is
+     * stored, because the event about the lost keeper can come after the events about its instances.
      */
     ExplanationReason reasonOf(Loss loss) {
         return loss.reason() == ExplanationReason.EXPLANATION_REASON_LOST && keeperLeases.contains(loss.lease())

@@ -22,7 +22,7 @@ record Machine(
         OLDER,
         /** The registry refuses its reports. */
         REFUSED,
-        /** It is not registered, or only the expiry budget keeps it. */
+        /** The keeper is not registered, or its lease has expired and only the expiry budget keeps it listed. */
         LOST
     }
 

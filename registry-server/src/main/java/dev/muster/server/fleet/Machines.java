@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The hosts with a keeper that a caller may see. They follow from the registered keepers, the lost ones, and the reports about units.
- * Valid as long as its view.
+ * The hosts with a keeper that a caller may see. They follow from the registered keepers, the lost ones, and the reports about
+ * units. Valid only as long as its {@link VisibleFleet}.
  */
 final class Machines {
     static final ServiceName KEEPERS = ServiceName.of(SystemNames.NAMESPACE, SystemNames.KEEPERS);
@@ -66,7 +66,10 @@ final class Machines {
         }
     }
 
-    /** Whether the service has the reports about the units of a host. The fleet counts it as no service. */
+    /**
+     * Whether this is a system service in which a keeper publishes the reports about its units. Such a service is not listed in
+     * the fleet.
+     */
     static boolean isReports(ServiceName service) {
         return UnitNames.hostOf(service.namespace(), service.service()).isPresent();
     }
@@ -80,7 +83,10 @@ final class Machines {
         return byName.values();
     }
 
-    /** Returns the only machine with this name or address. A fully qualified name also finds the machine with its first label. */
+    /**
+     * Returns the machine with this name or address; empty if there is none, or several. A fully qualified name such as
+     * {@code web1.example.com} also finds the machine {@code web1}.
+     */
     Optional<Machine> at(String host) {
         String canonical = HostNames.canonical(host);
         return byAlias.getOrDefault(
@@ -125,7 +131,10 @@ final class Machines {
         return new Machine(name, status, since, aliases, inMaintenance, units);
     }
 
-    /** Returns when a keeper without a recent loss has left. If that is longer ago than the history, it is the time of its last report. */
+    /**
+     * Returns the time at which an unregistered keeper left, for a keeper that has no open loss. Falls back to the time of its
+     * last report if the history does not reach back that far.
+     */
     private long departure(String name, long lastReport) {
         Transition last = view.journal().timeline().last(new InstanceName(KEEPERS, name));
         return last == null ? lastReport : last.timeMillis();

@@ -15,8 +15,9 @@ import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Tells whether an operator has accepted that maintenance leaves a service without a serving instance. The maintenance that has begun
- * last decides, because it has taken the last instance. Immutable.
+ * Tells whether an operator has confirmed that maintenance may leave a service without a serving instance. If several
+ * maintenances cover its instances, the one that began last decides, because that one took the last instance out of service.
+ * Immutable.
  */
 final class MaintenanceOutages {
     private static final Comparator<MaintenanceRecord> ORDER =

@@ -14,23 +14,26 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Pairs instances that have left a service with new ones that serve in their place, one for one. A deployment can start the new one
- * first, and a killed process expires only after its ttl, so both orders occur. Instances that deregister take part, because their
- * successors must not settle the loss of another instance. Not thread-safe.
+ * Pairs instances that have left a service with new ones that serve in their place, one for one. A deployment can start the new
+ * one first, and a killed process expires only after its ttl, so both orders occur. Deregistered instances are paired too,
+ * because otherwise their successors would be taken for the replacements of lost instances. Not thread-safe.
  *
- * <p>A new instance replaces an old one if it registers after the old one has expired or stopped serving. If it
- * registers up to 10 minutes before that, it has to come more than a minute after the old one, or in the second half of
- * the old one's life; otherwise they were started together. An instance that takes the place of one that has
- * deregistered within 10 minutes succeeds that one, and replaces nothing. Neither do copies from other sites and
- * instances in the namespace {@code muster}. A service that is shrunk by killing instances keeps its losses.
+ * <p>A new instance replaces an old one if it registers after the old one has expired or stopped serving. It may also register up
+ * to 10 minutes earlier, provided that it registers more than a minute after the old one did, or in the second half of the old
+ * one's lifetime; otherwise the two count as started together. A new instance that is paired with one that deregistered within 10
+ * minutes replaces no lost instance. Copies from other sites and instances in the namespace {@code muster} never replace one. A
+ * service that is shrunk by killing instances keeps its losses.
  *
  * <p>A node remembers the 10,000 instances that have changed last; 5,000 with a heap of 256 MB.
  */
 final class Replacements {
-    /** How long a new instance waits for an old one to stop, and a deregistered one for its successor. */
+    /**
+     * The longest time between the registration of a new instance and the later stop of the old one that it replaces. Also the
+     * longest time between a deregistration and the registration of the successor.
+     */
     private static final long WAIT_MILLIS = Duration.ofMinutes(10).toMillis();
 
-    /** Instances that have registered within this time may have been started together. */
+    /** Two instances whose registrations are at most this far apart may have been started together, so neither replaces the other. */
     private static final long SIBLING_MILLIS = Duration.ofMinutes(1).toMillis();
 
     /** Estimated heap bytes per {@link Life}, assuming the longest id, an unshared service name and one {@code InstancesByTime} entry. */
@@ -51,8 +54,9 @@ final class Replacements {
         }
 
         /**
-         * The earliest registration time of a successor. An instance from the second half of a short lifetime does not count as started
-         * together with this one.
+         * The earliest time at which another instance can have registered to count as the successor of this one. It excludes
+         * instances that were started together with this one: within a minute of it, or within the first half of its lifetime if
+         * that is shorter.
          */
         long successorsFrom() {
             long stopped = Math.min(stoppedServing, left);
@@ -76,9 +80,10 @@ final class Replacements {
     }
 
     /**
-     * Applies a change of an instance, after the losses have done so. Returns the loss that it settles.
+     * Applies an event about an instance, which {@link Losses} must have applied already. Returns the loss that is replaced as a
+     * result.
      *
-     * @param wasMissed whether the instance had an open loss before
+     * @param wasMissed whether the instance had a loss before the event that was neither acknowledged nor replaced
      */
     Optional<Loss> add(InstanceName name, Event event, long time, boolean wasMissed) {
         Instance before = event.getPast().getInstance();
@@ -122,8 +127,8 @@ final class Replacements {
     }
 
     /**
-     * Pairs an instance that has begun to serve with a predecessor, and returns the loss that it replaces. A deregistration after the
-     * newest loss takes precedence over that loss.
+     * Pairs an instance that has begun to serve with a predecessor, and returns the loss that it replaces, if any. If an instance
+     * has deregistered since the newest loss, that instance is the predecessor, and no loss is replaced.
      */
     private Optional<Loss> arrived(InstanceName name, Life life) {
         life.isNew = false;

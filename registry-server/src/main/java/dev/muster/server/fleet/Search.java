@@ -23,7 +23,10 @@ final class Search {
 
     private final String text;
 
-    /** The host of an address; otherwise the whole text, which may be an IPv6 address in another form. */
+    /**
+     * The host part of the search text if that is a URL or host:port; otherwise the whole text. It is in canonical form, so that
+     * an IPv6 address matches in any notation.
+     */
     private final String host;
 
     /** The port to match; 0 for any. */

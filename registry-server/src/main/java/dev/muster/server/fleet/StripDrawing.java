@@ -26,7 +26,10 @@ final class StripDrawing {
     private final int[] highest = new int[STEPS];
     private final int[] lost = new int[STEPS];
 
-    /** The steps in which the serving count has changed or was 0: because of maintenance, and for other reasons. */
+    /**
+     * The time steps in which the number of serving instances has changed or was 0 because of maintenance. {@code unplanned} has
+     * the steps in which that happened for another reason.
+     */
     private final BitSet planned = new BitSet(STEPS);
 
     private final BitSet unplanned = new BitSet(STEPS);
@@ -63,7 +66,8 @@ final class StripDrawing {
             boolean isAllPlanned = losses == 0 && registered == inMaintenance.size() && (registered > 0 || isPlanned);
             fill(transition.timeMillis(), end, serving, isAllPlanned);
             end = transition.timeMillis();
-            // A change at the start of a step makes no difference within it.
+            // Mark the step only for a change inside it: a change exactly at its start leaves the count constant
+            // throughout the step.
             if (transition.gain(Status.STATUS_UP) != 0 && end > from && end < until && end % stepMillis != 0) {
                 (isPlanned ? planned : unplanned).set(step(end));
             }

@@ -19,12 +19,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The instances and losses of a service or a host, counted. Immutable.
+ * The registered and the lost instances of one service or one host, with their counts. Immutable.
  *
- * @param losses also those that do not count because of the present maintenance
- * @param maintenance that of the service or the host as a whole
- * @param ofMinorService whether this is a host with a single instance, such as a pod, whose service has only minor trouble
- * @param isUnconfirmed whether this is a service that unconfirmed maintenance has emptied
+ * @param losses the lost instances, including those that are not counted because maintenance covers them
+ * @param maintenance the maintenance of the service or the host as a whole; null if there is none
+ * @param ofMinorService whether this is a host with a single instance, such as a pod, whose service is degraded only slightly
+ * @param isUnconfirmed whether this is a service that maintenance has left without a serving instance, although no operator has
+ *     confirmed that
  */
 record Tally<N>(
         N name,
@@ -134,7 +135,11 @@ record Tally<N>(
         return trouble().isMinor() || (ofMinorService && condition() == Condition.CONDITION_DOWN);
     }
 
-    /** Returns this host, judged by its service if it has a single instance: the end of one instance says nothing about a host. */
+    /**
+     * Returns the tally of this host, marked as a minor problem if the host has a single instance and its service is one of
+     * {@code minorServices}, which are degraded only slightly. The end of a single instance does not show that its host has
+     * failed.
+     */
     Tally<N> among(Set<ServiceName> minorServices) {
         boolean isSingle = items.size() + losses.size() == 1;
         return isSingle && minorServices.containsAll(services())
@@ -154,7 +159,7 @@ record Tally<N>(
         return new SortKey(order == FleetOrder.FLEET_ORDER_NAME ? 0 : trouble().rank(), name.toString());
     }
 
-    /** The profiles of the instances and losses. */
+    /** The hosts, zone and version of each registered and each lost instance. */
     Stream<InstancePlacement> profiles() {
         return Stream.concat(
                 items.stream().map(Inventory.Item::profile), losses.stream().map(Loss::profile));

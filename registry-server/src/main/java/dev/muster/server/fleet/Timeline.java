@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /** The newest transitions of all services. Undoing them from the current state yields each earlier state. Not thread-safe. */
 final class Timeline {
     /**
-     * How many transitions {@link #last} searches. This suffices, because a keeper reports an exit soon after it has removed the
-     * instance.
+     * How many of a service's newest transitions are searched for the last one of an instance. The limit suffices to find the
+     * removal that belongs to a keeper's report, because a keeper reports an exit soon after it has removed the instance.
      */
     private static final int MAX_SEARCHED = 1_000;
 
@@ -57,7 +57,7 @@ final class Timeline {
         }
     }
 
-    /** The number of transitions, of which large ones count several times. */
+    /** The total weight of the transitions, by which their number is limited. A typical one weighs 1, and one with long texts more. */
     int weight() {
         return weight;
     }
@@ -81,7 +81,7 @@ final class Timeline {
         return own == null ? List.of() : own::descendingIterator;
     }
 
-    /** Returns the profile of an instance that was removed recently. */
+    /** Returns the last hosts, zone and version of an instance that was removed recently. */
     InstancePlacement lastProfile(InstanceName name) {
         Transition last = last(name);
         return last == null ? InstancePlacement.UNKNOWN : last.profile();

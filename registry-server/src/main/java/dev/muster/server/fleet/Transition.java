@@ -5,12 +5,13 @@ import dev.muster.core.name.InstanceName;
 import dev.muster.v1.Status;
 
 /**
- * A change of an instance. Both statuses are {@link #ABSENT} if only its loss has begun or ended. Immutable.
+ * A change of the status of an instance, or of whether it is shown as lost. If only the latter has changed, both statuses are
+ * {@link #ABSENT}. Immutable.
  *
- * @param profile the last one before the change
- * @param wasLost whether a loss counted before the change
- * @param isLost whether one counts after it
- * @param isPlanned whether maintenance had begun before the change
+ * @param profile the hosts, zone and version of the instance before the change
+ * @param wasLost whether the instance was shown as lost before the change
+ * @param isLost whether it is shown as lost after the change
+ * @param isPlanned whether its maintenance had begun before the change
  */
 record Transition(
         InstanceName name,
@@ -33,8 +34,8 @@ record Transition(
     }
 
     /**
-     * Whether the instance was draining for maintenance. The status is checked too, because keepers and checkers keep theirs while
-     * their host is in maintenance.
+     * Whether the instance was draining for maintenance before the change. {@code isPlanned} alone does not show that, because
+     * the instances of keepers and checkers keep their status while their host is in maintenance.
      */
     boolean wasInMaintenance() {
         return isPlanned && before == Status.STATUS_DRAINING;

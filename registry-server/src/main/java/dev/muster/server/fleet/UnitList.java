@@ -27,7 +27,7 @@ public final class UnitList {
                 List<UnitView> named = UnitView.of(view, machine).stream()
                         .filter(unit -> isNamed(unit, request.getUnit()))
                         .toList();
-                // A host whose units are unknown may have any unit.
+                // List a placeholder for a host whose units are unknown, because it may run the requested unit.
                 boolean isUnknown = !machine.isCurrent()
                         && named.isEmpty()
                         && (machine.units().isEmpty() || machine.keeper() != Machine.Keeper.LOST);
@@ -70,7 +70,8 @@ public final class UnitList {
                 .setWanted(report.wanted())
                 .setSinceMillis(machine.isCurrent() ? report.sinceMillis() : machine.sinceMillis())
                 .setNote(note(unit));
-        // An older keeper may have deployed anything since the last report.
+        // Omit the reported details if the state is unknown: a keeper of an older release publishes no reports, and may
+        // have deployed anything since the last one.
         if (state != UnitState.UNIT_STATE_UNKNOWN) {
             described.setPhase(report.phase()).setRelease(report.release()).setDeployedBy(report.deployedBy());
             unit.instance().ifPresent(instance -> described.setInstance(instance.toProto()));

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A unit together with what the registry knows about its host. The list of units and the list of problems both judge it by this class.
- * Immutable.
+ * A unit (a program that a keeper supervises) together with what the registry knows about its host. The list of units and the
+ * list of problems both use this class, so that they describe a unit in the same way. Immutable.
  *
  * @param inMaintenance whether maintenance covers its host or its instance
  */
@@ -65,14 +65,14 @@ record UnitView(Machine machine, String name, UnitReport report, boolean inMaint
         return report.wanted() ? UnitState.UNIT_STATE_OK : UnitState.UNIT_STATE_STOPPED;
     }
 
-    /** Whether a unit in this state is not as wanted. */
+    /** Whether a unit in this state needs attention: true unless it runs properly, is stopped on purpose, or is in maintenance. */
     static boolean isTrouble(UnitState state) {
         return state != UnitState.UNIT_STATE_OK
                 && state != UnitState.UNIT_STATE_STOPPED
                 && state != UnitState.UNIT_STATE_MAINTENANCE;
     }
 
-    /** Describes the fault, as a predicate for the name of the unit; empty without one. */
+    /** Describes the fault as a phrase that follows the name of the unit, such as "is in a crash loop"; empty if there is no fault. */
     String faultText() {
         return switch (report.fault()) {
             case NONE -> "";
@@ -83,7 +83,10 @@ record UnitView(Machine machine, String name, UnitReport report, boolean inMaint
         };
     }
 
-    /** Describes the drift, as a predicate for the name of the unit; empty without one. */
+    /**
+     * Describes how the unit differs from its configuration files, as a phrase that follows the name of the unit, such as
+     * "differs from its manifest"; empty if it does not differ.
+     */
     String driftText() {
         return switch (report.drift()) {
             case NONE -> "";

@@ -43,10 +43,13 @@ public final class VisibleFleet {
     private final FleetHistory journal;
     private final RunningCheckers checkers;
 
-    /** The services with a loss that counts. */
+    /** The services with a lost instance that is not acknowledged, replaced or covered by maintenance. */
     private final Supplier<Set<ServiceName>> withLosses;
 
-    /** The outages that the history no longer has as open losses, the oldest one first. */
+    /**
+     * The losses that only the replicated state still has, the oldest one first. The state keeps the last loss of each dead
+     * service (an outage) for longer than the event history does.
+     */
     private final Supplier<List<Loss>> lasting;
 
     private final Supplier<MaintenanceOutages> planned;
@@ -113,7 +116,10 @@ public final class VisibleFleet {
         return journal;
     }
 
-    /** Returns the services that have an instance, a loss that is {@link #isListed}, or maintenance. */
+    /**
+     * Returns the readable services in the scope that have a registered instance, a lost instance that is neither acknowledged
+     * nor replaced, or maintenance.
+     */
     List<Tally<ServiceName>> services(Predicate<ServiceName> scope) {
         Map<ServiceName, List<Loss>> lost = losses(scope)
                 .filter(this::isListed)
@@ -172,7 +178,7 @@ public final class VisibleFleet {
         return state.maintenance().covering(loss.name(), loss.profile().hosts());
     }
 
-    /** Whether the loss counts and no current maintenance covers it. */
+    /** Whether the loss is shown as lost: it is not acknowledged, replaced or excused, and no current maintenance covers it. */
     boolean counts(Loss loss) {
         return loss.counts() && maintenanceOf(loss) == null;
     }
@@ -182,7 +188,10 @@ public final class VisibleFleet {
         return loss.counts() || (loss.inMaintenance() && maintenanceOf(loss) != null);
     }
 
-    /** Returns the outages in the state and the losses derived from events, oldest first, including those that do not count. */
+    /**
+     * Returns the losses that the caller may read, both those stored in the state and those derived from events, oldest first.
+     * Includes losses that are acknowledged, replaced or excused by maintenance.
+     */
     Stream<Loss> losses(Predicate<ServiceName> scope) {
         Stream<Loss> recent = journal.losses().all().stream()
                 .filter(loss -> loss.isOpen() || !state.outages().contains(loss.name()));
@@ -213,7 +222,10 @@ public final class VisibleFleet {
         return service == null ? 0 : service.revision();
     }
 
-    /** Returns since when the instance is held; 0 if it is not held, or if maintenance covers it. */
+    /**
+     * Returns the time since which the expiry budget has kept the instance listed although its lease has expired; 0 if that is
+     * not the case, or if maintenance covers the instance.
+     */
     long heldSince(Inventory.Item item) {
         Lease lease = state.leases().heldCount() == 0
                 ? null

@@ -3,9 +3,9 @@
  * Services, hosts and their losses for operators, derived on demand from the state and the events. Start with
  * {@link Fleet}.
  *
- * <p>For the fleet calls (docs/reference/fleet.md), {@code server.fleet.Fleet#read} combines one state with the events
- * up to that state. {@code Losses} follow from them. {@code Replacements} pairs them with new instances.
- * {@code OutageChanges} keeps the last loss of each dead service in the state, from level 6 on.
+ * <p>For the fleet calls (docs/reference/fleet.md), {@code server.fleet.Fleet#read} combines one state with the events up to that
+ * state. {@code Losses} derives the lost instances from those events, and {@code Replacements} pairs lost instances with new
+ * ones. From feature level 6 on, {@code OutageChanges} keeps the last loss of each dead service in the state.
  *
  * <h2>Losses are derived from events on demand</h2>
  *
@@ -13,8 +13,8 @@
  * without a majority. An acknowledgement is an event, so all operators see it. Plain {@code muster services ls} omits
  * dead services: scripts take each row for a registered one.
  *
- * <p>Rejected: all losses in the state (a cost for each write; it has only the last one of a dead service, which must
- * outlast the events); tombstones (they have no time, cause or host).
+ * <p>Rejected: storing all losses in the state (each write would pay for it; the state keeps only the last loss of a dead
+ * service, because that one must outlast the events); tombstones (they have no time, cause or host).
  *
  * <h2>Search</h2>
  *

@@ -18,8 +18,8 @@ public record Bootstrap(boolean isOn, Consumer<String> onWait) {
     public static final Bootstrap ON = new Bootstrap(true, reason -> {});
 
     /**
-     * The placeholder cluster id that a node announces to refuse founding a cluster. Older releases would ignore a new field, but all
-     * of them wait for a peer that names a cluster without members.
+     * The placeholder cluster id that a node announces when it refuses to found a cluster. The refusal is not a new field,
+     * because older releases would ignore that, whereas every release waits while a peer announces a cluster id without members.
      */
     static final String REFUSAL = "waiting";
 
@@ -54,7 +54,8 @@ public record Bootstrap(boolean isOn, Consumer<String> onWait) {
             return cause + "stop this node, restore the backup of " + String.join(", ", restored)
                     + " here, and start it";
         }
-        // A node that does not answer may have newer data than any backup.
+        // Advise a restore only as the last resort while a node does not answer: it may have newer data than any
+        // backup.
         return silent.isEmpty()
                 ? cause + "no node has the data of the cluster: " + REMEDY
                 : cause + "start or reconnect " + String.join(", ", silent)

@@ -105,7 +105,10 @@ public final class Founding {
         return featureLevel;
     }
 
-    /** The cluster id that this node with this identity tells its peers. Thread-safe. */
+    /**
+     * The cluster id that this node announces to its peers: the id in {@code identity}, or a placeholder if the node refuses to
+     * found a cluster. Thread-safe.
+     */
     public String announcedClusterId(Identity identity) {
         return refuses(identity) ? Bootstrap.REFUSAL : identity.clusterId();
     }
@@ -134,8 +137,8 @@ public final class Founding {
                 continue;
             }
             if (!refuses) {
-                // Skipped if this node refuses, so that it keeps running while the operator restores the backup node by
-                // node.
+                // A different backup ends the node. So a node that refuses to found a cluster skips this check, and
+                // keeps running while the operator restores the backup node by node.
                 checkBackups(answers);
             }
             if (!refuses && answers.size() == configured.size() - 1 && allEmpty(answers)) {
@@ -166,7 +169,10 @@ public final class Founding {
         }
     }
 
-    /** Whether no peer belongs to a cluster. A peer that names a cluster but no members is joining it, or refuses. */
+    /**
+     * Whether no peer announces a cluster id. A peer that announces one without members is joining that cluster, or refuses to
+     * found a cluster.
+     */
     private static boolean allEmpty(Map<String, IdentifyResponse> answers) {
         return answers.values().stream()
                 .allMatch(answer -> answer.getClusterId().isEmpty());

@@ -12,7 +12,7 @@ import java.util.List;
  * @param texts one sentence each, with the remedy after the first semicolon if there is one
  */
 record CheckWarnings(String check, ProblemKind kind, boolean isUrgent, List<String> texts) {
-    /** Creates warnings without a kind of their own. */
+    /** Creates warnings of the generic problem kind {@code NODE_WARNING}. */
     static CheckWarnings of(String check, boolean isUrgent, List<String> texts) {
         return new CheckWarnings(check, ProblemKind.PROBLEM_KIND_NODE_WARNING, isUrgent, texts);
     }

@@ -56,7 +56,10 @@ final class HealthCheck {
         return this;
     }
 
-    /** Records the result of the last attempt. Starts another attempt unless the last one is still running, or still counts. */
+    /**
+     * Records the result of the last attempt, and starts another attempt. Starts none while the last one is still running, or
+     * while the check is stable and the interval between attempts has not passed.
+     */
     void run() {
         runsSinceAttempt++;
         if (isProven.getAsBoolean()) {

@@ -88,7 +88,8 @@ public final class HealthMonitor implements AutoCloseable {
 
     private final PeerMonitor peers;
 
-    // Kept for the warnings: these faults also occur on a follower, and no other finding reports them.
+    // The latest evidence of low disk space and of a slow disk. It is kept to produce warnings, because these faults
+    // also occur on a follower, where nothing else reports them.
     private volatile Optional<Evidence> lowSpace = Optional.empty();
     private Optional<Evidence> slowness = Optional.empty();
 

@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The probes of a node.
+ * The liveness and readiness probes of a node.
  *
- * <p>A node is ready in the same cases as in {@code muster status}. That also holds for the nodes of a new cluster: until
- * a peer answers, a node with an empty disk cannot know whether it replaces a member, and whoever restarts nodes relies on
- * each ready one for the majority.
+ * <p>A node is ready in the same cases as in {@code muster status}. There is no exception for the nodes of a new cluster: until a
+ * peer answers, a node with an empty disk cannot know whether it replaces a member of an existing cluster. It must not report
+ * ready then, because whoever restarts nodes counts each ready node towards the majority.
  */
 public final class LivenessAndReadiness implements Probes {
     private final NodeHealth health;

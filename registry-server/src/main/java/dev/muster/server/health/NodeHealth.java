@@ -25,13 +25,16 @@ public final class NodeHealth {
         listeners.add(listener);
     }
 
-    /** Sets whether this node is a member of its cluster. Other nodes do not serve. */
+    /** Sets whether this node is a member of its cluster. A node that is not a member does not serve clients. */
     public void setMember(boolean isMember) {
         member = isMember;
         listeners.forEach(Runnable::run);
     }
 
-    /** Why the node has no replica until an operator acts, and what to do; empty if it is only starting, or has one. */
+    /**
+     * Why the node cannot start its replica until an operator acts, and what the operator has to do; empty if the node is
+     * starting normally or has started its replica.
+     */
     public Optional<String> waitingBecause() {
         return Optional.of(waiting).filter(reason -> !reason.isEmpty());
     }

@@ -22,7 +22,7 @@ public final class NodeProblems {
     private final Map<String, Long> earlierStarts;
     private final List<Problem> found = new ArrayList<>();
 
-    /** The problems that are among the {@code earlier} ones keep their start. */
+    /** Creates an empty collection. A problem that is also among the {@code earlier} ones will keep its original start time. */
     NodeProblems(String self, List<Problem> earlier, long nowMillis) {
         this.self = self;
         this.nowMillis = nowMillis;
@@ -62,7 +62,8 @@ public final class NodeProblems {
         ProblemKind kind = warnings.kind();
         Severity severity =
                 kind == ProblemKind.PROBLEM_KIND_WRITES_FAIL ? Severity.SEVERITY_CRITICAL : Severity.SEVERITY_WARNING;
-        // The quota belongs to the cluster, and stays the same problem when the leader changes.
+        // A quota problem concerns the whole cluster. Its id names no node, so that it stays the same when the leader
+        // changes.
         boolean isOwn = kind != ProblemKind.PROBLEM_KIND_QUOTA;
         for (int index = 0; index < warnings.texts().size(); index++) {
             String[] parts = warnings.texts().get(index).split("; ", 2);

@@ -22,14 +22,15 @@ import java.util.stream.Stream;
  * Checks the other members and the links to them: client port, Raft port, MTU, packet loss and log replication. Only the
  * leader reports failures that every node detects. Confined to one thread.
  *
- * <p>A member can pass all its own checks while packets to it are lost, or while it applies no entries. Metrics would
- * show a lag but not its cause, and events also reach operators without Prometheus.
+ * <p>A member can pass all its own checks while packets to it are lost, or while it applies no entries. This class reports such
+ * faults as events, because metrics would show a lag but not its cause, and because events also reach operators who do not use
+ * Prometheus.
  *
  * <p>While nothing is written, the client ports of the others are called only every five seconds. So the leader can
  * need 15 s longer to notice that only the client port of a member fails.
  */
 final class PeerMonitor {
-    /** The runs between two status calls to a healthy member whose pings carry its health. */
+    /** The number of check runs between two status calls to a healthy member that includes its health in its ping replies. */
     static final int STATUS_INTERVAL = 30;
 
     /** The runs between two status calls to an idle member of a release before 0.5.0. */
@@ -208,9 +209,10 @@ final class PeerMonitor {
     }
 
     /**
-     * Returns the number of runs between two status calls, which cost much more than pings. A call is needed in every run to tell a
-     * broken link from a stopped member, and when the client port is in doubt. If pings carry no health, the log check also needs it
-     * while entries are written.
+     * Returns the number of check runs between two status calls to the member; status calls cost much more than pings. The result
+     * is 1 while the Raft port does not answer, to tell a broken link from a stopped member, and while the member is degraded or
+     * a call to it has failed. It is also 1 for a lagging member whose ping replies include no health, because the check of log
+     * replication needs its applied index.
      */
     private int statusInterval(Peer peer) {
         Observations seen = observations(peer);

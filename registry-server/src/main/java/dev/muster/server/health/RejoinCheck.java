@@ -16,9 +16,10 @@ import java.util.function.Function;
  * Ousterhout, 2014, section 5.4) this leader has every committed entry. Blocks the calling thread, which is the
  * starting thread of the node.
  *
- * <p>A node whose vote file a full disk has left empty may then rejoin without its data. Otherwise its disk may be the
- * last one. It cannot take the newest term of its log for its vote, because it may have voted in a later one. Other
- * damage is left to the operator, because a flipped bit will come again.
+ * <p>The check is used when a full disk has left the Raft vote file of this node empty. If the others serve, the node may discard
+ * its data and rejoin. If they do not, it keeps its data, which may be the last copy. The node cannot rebuild the vote file from
+ * the newest term in its log, because it may have voted in a later term. Other kinds of damage are left to the operator, because
+ * a fault such as a flipped bit is likely to recur.
  */
 public final class RejoinCheck {
     private static final int ATTEMPTS = 10;

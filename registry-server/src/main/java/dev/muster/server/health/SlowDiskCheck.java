@@ -22,13 +22,16 @@ import java.util.function.IntSupplier;
  * to the fastest disk whose node has no fault.
  */
 final class SlowDiskCheck {
-    /** The lowest write latency that counts as slow. With a faster disk a node may lead, even if other disks are faster. */
+    /** The lowest write latency that counts as slow. A leader with a lower latency keeps leading, even if other disks are faster. */
     static final int SLOW_MILLIS = 100;
 
     /** How many times faster the disk of the new leader has to be. */
     static final int MIN_SPEEDUP = 4;
 
-    /** A slow disk is remembered for this number of checks, and for up to twice as many. */
+    /**
+     * The length, in checks, of a window over which the highest disk latency of each member is kept. The current and the previous
+     * window count, so one slow write affects between this many checks and twice as many.
+     */
     static final int MEMORY = 120;
 
     private final IntSupplier ownMillis;
@@ -47,7 +50,8 @@ final class SlowDiskCheck {
     }
 
     /**
-     * Compares the disks once, and returns evidence if that of this node is slow. Only a leader reports that.
+     * Compares the disk latencies once, and returns evidence if the disk of this node is slow and another one is much faster.
+     * Only a leader also reports that to the event log.
      *
      * @param members the duration of a small write in milliseconds, 0 if unknown, for each other member that serves, by node name
      */

@@ -20,14 +20,14 @@ final class Backfill {
     private final Retention retention;
     private final Executor loop;
     private final Consumer<List<Event>> writer;
-    /** The ranges that no member has: from the key to the value, both inclusive. */
+    /** The ranges of event sequence numbers that no member has. Each entry maps the first number of a range to its last one. */
     private final NavigableMap<Long, Long> unavailable = new TreeMap<>();
     /** The lowest sequence to fetch. */
     private long start = 1;
 
     private boolean requesting;
 
-    /** The writer adds events to the files. It gets an empty list if a gap turned out to be unavailable. */
+    /** Creates a backfill. {@code writer} adds fetched events to the files; it gets an empty list if no member has the events of a gap. */
     Backfill(RemoteEvents remote, Retention retention, Executor loop, Consumer<List<Event>> writer) {
         this.remote = remote;
         this.retention = retention;
@@ -42,8 +42,8 @@ final class Backfill {
     }
 
     /**
-     * Requests the events of the lowest gap, unless a request is in progress. Events behind the last one in the files
-     * are no gap: this node writes them itself.
+     * Requests the events of the lowest gap, unless a request is in progress. Events that are newer than the last one in the
+     * files do not count as a gap, because this node writes them itself.
      */
     void fetchNextGap(Epoch epoch, EventFiles files, long nowMillis) {
         long newest = files.last();

@@ -5,7 +5,8 @@ import dev.muster.core.RegistryState;
 import dev.muster.core.hash.Fingerprint;
 
 /**
- * Identifies the history of a cluster to which event sequences belong. A restore begins a new epoch. Immutable.
+ * Identifies the history of a cluster within which the sequence numbers of events are valid. A restore begins a new epoch.
+ * Immutable.
  *
  * @param clusterId the cluster
  * @param id the random id of the epoch

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * either returned as it was written, or missing. Not thread-safe.
  */
 final class EventFiles {
-    /** The size at which a write is cut off, after the record that reaches it. */
+    /** The size limit of one write to a file. The record that reaches the limit is still written as a whole. */
     private static final int MAX_WRITE_BYTES = 256 * 1024;
 
     private static final Pattern NAME = Pattern.compile("(\\d{1,19})\\.events");

@@ -29,8 +29,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The event log of a node. It answers queries from the replicated ring, then from this node's files, then from other
- * nodes.
+ * The event log of a node. It answers queries from the ring buffer of recent events in the replicated state, then from this
+ * node's files, then from other nodes.
  *
  * <p>Each job has its own class: {@link EventStore} writes the files, {@link EventReader} reads events, {@link
  * EventPage} answers a list request, {@link RecentEvents} searches everything that is retained, {@link EventTails} feeds
@@ -133,8 +133,8 @@ public final class EventHistory implements AutoCloseable {
     }
 
     /**
-     * Returns a sequence from which to read events of this time or later: that of an event shortly before the time, or else the first
-     * one from which on this node has all retained events.
+     * Returns the sequence number from which to read in order to get this node's events of this time or later. It is that of an
+     * event shortly before the time or, if the files have no such events, that of the oldest event in the ring buffer.
      */
     public CompletableFuture<Long> localBefore(long millis) {
         return onLoop(() -> CompletableFuture.completedFuture(local.before(millis)));

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * has the same event for a sequence, or none. If the disk fails, the store reports it once, works without files, and
  * tries again at the next write.
  *
- * <p>The files are fsynced before half as many events are not durable as the ring holds.
+ * <p>The files are fsynced whenever the number of unsynced events reaches half the capacity of the ring.
  *
  * <p>Confined to the event loop.
  */
@@ -72,7 +72,10 @@ final class EventStore {
         return current == null ? 0 : current.ceiling(sequence);
     }
 
-    /** As {@link EventFiles#searchStart}; 0 also without files. */
+    /**
+     * The sequence number at which a search of the files for events of this time or later starts; 0 if all events in the files
+     * are older, or if there are no files.
+     */
     long searchStart(long millis) {
         EventFiles current = files;
         return current == null ? 0 : current.searchStart(millis);

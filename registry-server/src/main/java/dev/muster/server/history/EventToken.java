@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * the next event, with a checksum. Clients treat it as opaque bytes. It is valid on every node of the cluster.
  * Stateless.
  *
- * <p>A token is not bound to its query. Nodes of 0.2.0 could not read such a token during an upgrade, and programs that
- * compute {@code from} or {@code before} again for each page would be refused. With another filter or order, a page has
- * the events that match from the position on, and can be empty.
+ * <p>A token is not tied to the query that it belongs to. If it were, nodes of 0.2.0 could not read it during an upgrade, and
+ * programs that compute {@code from} or {@code before} again for each page would be refused. With another filter or order, a page
+ * has the events that match from the position on, and can be empty.
  */
 final class EventToken {
     private static final BaseEncoding TEXT = BaseEncoding.base64Url().omitPadding();

@@ -21,9 +21,9 @@ public record KeeperReport(ExplanationReason reason, String text) {
         RESTARTING,
         CRASH_LOOP,
         GAVE_UP,
-        /** An earlier report is outdated. */
+        /** The event reports no exit, and makes an earlier report of an exit outdated. */
         ENDS_REPORT,
-        /** An earlier report still holds. */
+        /** The event reports no exit, and leaves an earlier report of an exit valid. */
         KEEPS_REPORT
     }
 

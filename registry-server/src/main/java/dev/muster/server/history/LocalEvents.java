@@ -28,7 +28,7 @@ final class LocalEvents {
         this.store = store;
     }
 
-    /** As {@link EventStore#epoch}. */
+    /** The epoch of the replica. Fails with UNAVAILABLE if the node does not belong to a cluster yet. */
     Epoch epoch() {
         return store.epoch();
     }
@@ -75,7 +75,7 @@ final class LocalEvents {
                 : store.read(first, last, backwards);
     }
 
-    /** See {@link EventHistory#localBefore}. */
+    /** Returns the sequence number from which to read in order to get this node's events of this time or later. */
     long before(long millis) {
         store.writePending();
         long inFiles = store.searchStart(millis);
@@ -83,7 +83,7 @@ final class LocalEvents {
         return inFiles == 0 ? inRing : Math.max(1, Math.min(inFiles - 1, inRing));
     }
 
-    /** See {@link EventHistory#localChunk}. */
+    /** Returns some consecutive events between two sequence numbers, both inclusive, beginning with the first one that this node has. */
     List<Event> chunk(long first, long last) {
         store.writePending();
         List<Event> events = chunkAt(ceiling(first), last);

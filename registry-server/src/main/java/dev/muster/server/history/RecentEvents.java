@@ -23,7 +23,7 @@ import java.util.concurrent.Executor;
  * so its result is kept, and the next search with the same criteria reads only the events since then. Confined to the event
  * loop; after each page, other tasks can run.
  *
- * <p>An index of events by service would cost memory and disk for a question that is rarely asked.
+ * <p>There is no index of events by service, because it would cost memory and disk for a rare kind of query.
  */
 final class RecentEvents {
     /** The maximum number of events that a search returns. */
@@ -67,7 +67,7 @@ final class RecentEvents {
         this.loop = loop;
     }
 
-    /** See {@link EventHistory#newest}. */
+    /** Returns the newest retained events that match the criteria, at most {@link #MAX_EVENTS}, the newest one first. */
     CompletableFuture<List<Event>> find(Criteria criteria) {
         // Equal searches run one after the other, so that later ones reuse the result of the first.
         CompletableFuture<List<Event>> before = searches.get(criteria);

@@ -45,7 +45,8 @@ final class RemoteEvents {
         List<Peer> others = replica.members().stream()
                 .filter(peer -> !peer.node().equals(replica.node()))
                 .toList();
-        // The answer can be complete only on a member, because other nodes do not know all members.
+        // Only a member can tell that all other members have answered, because a node that is not a member does not
+        // know all of them.
         boolean isMember = replica.members().size() > others.size();
         return readFrom(others, 0, request, new Answer(List.of(), isMember, 0, ""));
     }

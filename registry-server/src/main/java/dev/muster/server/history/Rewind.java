@@ -83,8 +83,8 @@ final class Rewind {
     }
 
     /**
-     * Charges the past state to the memory budget, or throws. It can be much larger than the current state, but differs from it by at
-     * most the undone events.
+     * Charges the past state to the memory budget, or throws if it does not fit. The past state can be much larger than the
+     * current one. It shares all unchanged data with the current one, so the charge is at most the size of the undone events.
      */
     private void reserveMemory() {
         if (isTooSlow) {

@@ -56,10 +56,10 @@ record ApiRoute(
     }
 
     /**
-     * Creates a route.
+     * Creates a route that calls a gRPC method and returns a part of its response.
      *
-     * @param base the request with the fields that the client does not choose
-     * @param result the default instance of what {@code view} returns
+     * @param base a request with the fields that the route presets; the parameters of the client are added to it
+     * @param result the default instance of the message type that {@code view} returns
      * @param view returns the part of the response that the client wants, or throws an error
      */
     static <Q extends Message, R extends Message, V extends Message> ApiRoute of(

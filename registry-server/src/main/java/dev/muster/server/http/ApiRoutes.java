@@ -312,7 +312,10 @@ final class ApiRoutes {
         return response.getInstances(0);
     }
 
-    /** Fails if the only lease has ended, so that a script notices it. */
+    /**
+     * Returns the response of a keep-alive. Throws if the request names a single lease and that lease has ended, so that a script
+     * notices it by the HTTP status.
+     */
     private static KeepAliveResponse renewed(KeepAliveRequest request, KeepAliveResponse response) {
         if (request.getLeasesCount() == 1 && response.getUnknownCount() == 1) {
             throw Rejection.leaseUnknown(response.getUnknown(0));

@@ -139,7 +139,7 @@ final class ChunkedResponseSender {
             }
         }
 
-        /** Returns whether the heap has room for the data from which the body is created. */
+        /** Charges the data from which the streamed body is created to the memory budget. Returns false if it does not fit. */
         boolean holdState() {
             EarlierStates.Reader reader = budget.earlierStates().hold(() -> evict(EarlierStates.tooSlow()));
             shares.add(reader);

@@ -10,7 +10,10 @@ import dev.muster.v1.TailEventsResponse;
 import java.util.List;
 import java.util.Optional;
 
-/** Sends the event log as server-sent events. Each one contains all log entries since the previous one. Stateless. */
+/**
+ * Sends the event log of the registry as server-sent events. Each server-sent event contains all registry events since the
+ * previous one. Stateless.
+ */
 final class EventLogStream {
     private EventLogStream() {}
 

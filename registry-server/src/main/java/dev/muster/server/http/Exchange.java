@@ -146,7 +146,10 @@ public final class Exchange {
         keepAlive = false;
     }
 
-    /** Closes the connection after the response if the client should use another node. A load balancer selects one for a new connection. */
+    /**
+     * Closes the connection after the response if the failure is UNAVAILABLE. The client should then use another node, and a load
+     * balancer selects another node only for a new connection.
+     */
     void closeConnectionIfUnavailable(Throwable failure) {
         if (Statuses.error(failure).getReason() == Reason.REASON_UNAVAILABLE) {
             run(this::closeConnection);
@@ -158,7 +161,10 @@ public final class Exchange {
         respond(ErrorBody.of(Statuses.error(failure)));
     }
 
-    /** Sends a response and ends the exchange. Only the answer to a read can be refused for lack of memory: a write has been executed. */
+    /**
+     * Sends a response and ends the exchange. A large response to a read can be replaced by an error if the node lacks memory.
+     * The response to a write is not, because the write has already been executed.
+     */
     void respond(Response response) {
         String accepted = header(HttpHeaderNames.ACCEPT_ENCODING).orElse("");
         boolean isRead = method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD);

@@ -91,8 +91,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     /**
-     * Lets the budget evict a large request by closing its connection. That is correct in any state of the exchange, because it tells
-     * the client only that the outcome of a write is unknown.
+     * Lets the memory budget reclaim the memory of a large request by closing its connection. Closing is safe at any stage of the
+     * exchange, because the client can conclude from it only that the outcome of a write is unknown.
      */
     private MemoryBudget.Share evictable(ChannelHandlerContext context, FullHttpRequest request) {
         long bytes = RequestMemory.headBytes(request) + request.content().readableBytes();

@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Waits until a service has changed. Confined to the executor of the call.
  *
- * <p>Scripts and many libraries cannot read a stream of events. This class opens a watch for one request, so there is
- * no second way to detect changes.
+ * <p>Long polling exists because scripts and many libraries cannot read a stream of events. It opens an ordinary watch for each
+ * request, so that the server needs no second mechanism to detect changes.
  */
 final class LongPoll extends ClientCall.Listener<Payload> {
     private final ClientCall<WatchRequest, Payload> call;

@@ -124,7 +124,10 @@ final class MonitoringRoutes {
         return Router.Route.of(HttpMethod.GET, path, (exchange, variables) -> respond(exchange, checks.get()));
     }
 
-    /** Lists the checks if one fails, or if the query contains "verbose". */
+    /**
+     * Responds to a probe with 200 if all checks pass, and otherwise with 503. The body lists the checks if one fails, or if the
+     * query contains "verbose".
+     */
     private static void respond(Exchange exchange, List<Check> checks) {
         boolean passed = checks.stream().allMatch(Check::passed);
         boolean verbose = !passed || exchange.parameters().containsKey("verbose");

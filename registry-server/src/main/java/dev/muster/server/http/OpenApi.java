@@ -125,7 +125,10 @@ final class OpenApi {
         return operation;
     }
 
-    /** Two routes can call the same method, so the id also contains the method and the path. */
+    /**
+     * Returns the OpenAPI operation id, built from the HTTP method and the path. The name of the gRPC method would not be unique,
+     * because two routes can call the same one.
+     */
     private static String operationId(ApiRoute route) {
         return (route.route().method().name().toLowerCase(Locale.ROOT)
                         + route.route().path().text().replace("/v1", ""))

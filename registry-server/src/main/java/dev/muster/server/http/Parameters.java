@@ -58,7 +58,7 @@ final class Parameters {
         }
     }
 
-    /** Returns the request with these parameters, based on a request with the other fields. */
+    /** Returns a copy of {@code base} in which these parameters are set as fields. */
     // Justification: a builder creates messages of the type that created it.
     @SuppressWarnings("unchecked")
     <Q extends Message> Q toRequest(Q base) {

@@ -10,7 +10,8 @@ import java.util.stream.Collectors;
 
 /**
  * A path with variables, for instance {@code /v1/services/{service}}. A variable stands for one segment, and has the name of a
- * field of the request. Its name in the description of the API can differ: {@code {keyspace=name}}. Immutable.
+ * field of the request. The OpenAPI document can show another name: {@code {keyspace=name}} appears there as {@code keyspace},
+ * and sets the field {@code name}. Immutable.
  */
 record PathTemplate(String text, List<String> segments) {
     static PathTemplate of(String text) {
@@ -40,7 +41,7 @@ record PathTemplate(String text, List<String> segments) {
         return Optional.of(variables);
     }
 
-    /** The names of the variables in the description, by field. */
+    /** The name of each variable in the OpenAPI document, by the name of the request field that it sets. */
     Map<String, String> variables() {
         return segments.stream()
                 .filter(PathTemplate::isVariable)
@@ -48,7 +49,7 @@ record PathTemplate(String text, List<String> segments) {
                         PathTemplate::name, segment -> segment.substring(1).split("[=}]", 2)[0]));
     }
 
-    /** The path as the description of the API shows it. */
+    /** The path as the OpenAPI document shows it. */
     String described() {
         return text.replaceAll("=\\w+", "");
     }

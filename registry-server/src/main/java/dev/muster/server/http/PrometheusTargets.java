@@ -45,7 +45,12 @@ final class PrometheusTargets {
 
     private PrometheusTargets() {}
 
-    /** The targets that a request asks for. {@code conditions} is the text of the selector; {@code error} says why there is none. */
+    /**
+     * The filter of a request for targets.
+     *
+     * @param conditions the text of the selector
+     * @param error why the selector of the request is invalid and not applied; empty if it is valid
+     */
     private record Wanted(String endpoint, String conditions, MetadataSelector selector, String error) {
         static Wanted by(Exchange exchange) {
             String conditions = String.join(",", exchange.parameters().getOrDefault("selector", List.of()));

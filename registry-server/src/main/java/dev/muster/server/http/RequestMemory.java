@@ -13,8 +13,8 @@ import io.netty.util.ReferenceCountUtil;
 import java.util.Map;
 
 /**
- * Charges a request to the memory budget while it arrives, and hands the share to its exchange. Confined to the thread of its
- * connection.
+ * Charges an HTTP request to the memory budget while it arrives. When the request is complete, its exchange takes over the
+ * reservation. Confined to the thread of its connection.
  */
 final class RequestMemory extends ChannelInboundHandlerAdapter {
     /** The user event for a request that does not fit into the memory budget. No further messages are passed on. */
@@ -84,7 +84,8 @@ final class RequestMemory extends ChannelInboundHandlerAdapter {
         if (bytes <= countedBytes) {
             return true;
         }
-        // Release the share and reserve the total, because the budget judges a request by its whole size.
+        // Release the earlier reservation and reserve the total instead of the difference, because the budget admits or
+        // refuses a request by its whole size.
         take().close();
         Share larger = budget.forRequest(bytes);
         if (larger != null) {

@@ -13,8 +13,8 @@ final class RequestTarget {
     private static final Pattern ABSOLUTE = Pattern.compile("(?i)https?://([^/?#]*)(.*)");
 
     /**
-     * Matches bytes outside printable ASCII, which some clients send without percent-encoding. A header cannot contain the control
-     * characters among them.
+     * Matches bytes outside printable ASCII, which some clients send without percent-encoding. It includes control characters,
+     * because the host of an absolute URL is copied into a header, which must not contain them.
      */
     private static final Pattern NOT_ENCODED = Pattern.compile("[^ -~]");
 

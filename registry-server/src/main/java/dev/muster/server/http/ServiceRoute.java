@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * changes. Thread-safe.
  */
 final class ServiceRoute implements Router.Handler {
-    /** The header with the position of a list. */
+    /** The response header with the revision and epoch of the list. A client passes it as {@code index} to wait for a change. */
     static final String INDEX_HEADER = "x-muster-index";
 
     private static final Duration DEFAULT_WAIT = Duration.ofSeconds(30);

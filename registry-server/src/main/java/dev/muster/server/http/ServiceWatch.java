@@ -29,7 +29,10 @@ final class ServiceWatch implements ServerSentEvents.Format {
     /** Caches the last conversion, because thousands of streams receive the same message one after the other. */
     private volatile @Nullable Converted last;
 
-    /** Returns the requests for a watch. {@code from} is the position of the client's list; without a revision it has none. */
+    /**
+     * Returns the requests that open a watch. {@code from} has the epoch and revision of the list that the client already has;
+     * revision 0 means that the client has no list.
+     */
     static List<WatchRequest> requests(LookupRequest service, Header from, ByteString resumeToken) {
         Subscribe.Builder subscribe = Subscribe.newBuilder()
                 .setWatch(1)

@@ -26,7 +26,8 @@ final class SharedScrapes {
     }
 
     /**
-     * Returns a future that the caller may cancel.
+     * Returns the next page whose rendering starts after this call. The caller may cancel the future without affecting other
+     * callers.
      *
      * @throws java.util.concurrent.RejectedExecutionException if the queue of the renderer is full
      */

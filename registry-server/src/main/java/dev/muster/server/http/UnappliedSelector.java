@@ -6,11 +6,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns once of a selector that a path for monitoring cannot apply. Release 0.5.0 has answered such requests, and a refusal would end the
- * monitoring of whoever sends them. Thread-safe.
+ * Logs a warning, once, when a request to a monitoring path has a selector that cannot be applied. The request gets all instances
+ * instead of an error, because release 0.5.0 answered such requests, and an error would break the monitoring that sends them.
+ * Thread-safe.
  *
- * <p>{@code /metrics/services} says in its first line that it applies none. If a selector tests the metadata where it
- * probably means the version or the zone, the node warns once, and the targets for Prometheus have the label
+ * <p>{@code /metrics/services} says in its first line that it applies no selector. If a selector tests the metadata where it
+ * probably means the version or the zone, the node also warns once, and the targets for Prometheus have the label
  * {@code __meta_muster_selector_warning}.
  */
 final class UnappliedSelector {

@@ -53,7 +53,7 @@ final class FaultBackoff {
         return now - backoffEnd < 0;
     }
 
-    /** Whether the last step-down has failed, because the node still leads the same term. */
+    /** Whether this node has already tried to step down in this term. If it still leads the term, that attempt has failed. */
     boolean hasTriedIn(long term) {
         return term == stepDownTerm;
     }
@@ -62,7 +62,10 @@ final class FaultBackoff {
         return Math.min(now - lastSeen, now - backoffEnd) > RECENT.toNanos() + backoff;
     }
 
-    /** For how long the leader of this term has had the fault. The first call of an episode begins it. */
+    /**
+     * Returns how long the current episode (an uninterrupted occurrence of the fault) has lasted while this node leads this term.
+     * The first call in an episode starts the measurement.
+     */
     Duration episode(long term, long now) {
         if (term != episodeTerm) {
             episodeTerm = term;
@@ -72,7 +75,10 @@ final class FaultBackoff {
         return Duration.ofNanos(now - episodeStart);
     }
 
-    /** Whether to report that the leader stays. Returns true once per episode. */
+    /**
+     * Whether to report that this node remains the leader despite the fault. Returns true once per uninterrupted occurrence of
+     * the fault.
+     */
     boolean takeReport() {
         boolean isFirst = !hasReportedStay;
         hasReportedStay = true;

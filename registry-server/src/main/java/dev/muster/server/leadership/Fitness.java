@@ -7,7 +7,8 @@ import java.util.List;
 /**
  * Whether a node is fit to lead, and why not, as the node tells the other members. Immutable.
  *
- * @param faults the {@linkplain StepDownReason#label labels} of the faults that the node has, or remembers during a backoff
+ * @param faults the {@linkplain StepDownReason#label labels} of the faults that the node has now, or whose backoff after a
+ *     step-down has not ended
  * @param recentFaults the labels of earlier faults, which only decide between nodes that are equally fit
  */
 public record Fitness(List<String> faults, List<String> recentFaults) {

@@ -19,12 +19,12 @@ import java.util.function.Predicate;
  */
 public final class LeadershipController {
     /**
-     * For how many election timeouts a leader abstains after it has stepped down. It has the longest log, and would otherwise win
-     * again.
+     * For how many election timeouts a leader does not stand for election after it has stepped down. It has the longest log, and
+     * would otherwise win again.
      */
     static final int OWN_ABSTENTION = 3;
 
-    /** A follower that a leader has asked to abstain does so for this many configured election timeouts. */
+    /** For how many configured election timeouts a follower does not stand for election after the leader has asked it to abstain. */
     static final int REQUESTED_ABSTENTION = 2;
 
     /** The Raft operations that the controller needs. No method blocks. */
@@ -92,8 +92,8 @@ public final class LeadershipController {
     }
 
     /**
-     * Sets the members whose client port this node cannot reach. The fault may be that of this node, so it only breaks ties between
-     * equally fit successors.
+     * Sets the members whose client port this node cannot reach. This only breaks ties between equally fit successors, because
+     * the fault may be on the side of this node.
      */
     public void observeUnreachable(Set<String> members) {
         unreachable = Set.copyOf(members);
@@ -179,8 +179,8 @@ public final class LeadershipController {
     }
 
     private void elect(long term, Decision.Election election) {
-        // Abstain, except after a lost quorum: then nothing is known against this node, and its log may be the only one
-        // that can win.
+        // Do not stand in the next election, except after a lost quorum: that shows no fault of this node, and its log
+        // may be the only one that can win.
         if (election.reason() != StepDownReason.LOST_QUORUM) {
             abstain(raft.electionTimeout().multipliedBy(OWN_ABSTENTION));
         }

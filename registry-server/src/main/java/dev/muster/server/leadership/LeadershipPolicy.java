@@ -18,21 +18,28 @@ import java.util.function.Predicate;
  * the leader. And each step-down begins a backoff, see {@link FaultBackoff}.
  */
 final class LeadershipPolicy {
-    /** How long a fault has to last before the leader reports that it stays. A successor usually appears within this time. */
+    /**
+     * How long a fault has to last before the leader reports that it remains the leader despite the fault. A suitable successor
+     * usually appears within this time.
+     */
     static final Duration REPORT_AFTER = Duration.ofSeconds(3);
 
-    /** After an outage of this length, a transfer also tries members that only answer heartbeats: the pings may be what fails. */
+    /**
+     * After an outage of this length, a transfer also tries members that answer Raft heartbeats but have not reported that they
+     * are ready. The pings that carry such a report may be the very thing that fails.
+     */
     static final Duration READY_WAIT = Duration.ofSeconds(5);
 
-    /** A fault that has outlasted an election has to last this long before it causes the next one. */
+    /** How long a fault that was already present when this leader was elected has to last before the leader steps down for it. */
     static final Duration INHERITED = Duration.ofMinutes(1);
 
     private static final Comparator<Member> FITTEST_FIRST =
             Comparator.comparing(Member::fitness, Fitness.FITTEST_FIRST);
 
     /**
-     * Orders successors by contact, then by fitness. A member that is still catching up delays a transfer, and the fitness of one that
-     * has reported none is a guess.
+     * Orders successors by how well the leader reaches them, with ready members first, and then by fitness. Readiness comes first
+     * because a member that is still catching up delays a transfer, and the fitness of a member that has not reported it is a
+     * guess.
      */
     private static final Comparator<Member> READY_FIRST =
             Comparator.comparing(Member::contact).thenComparing(FITTEST_FIRST);
@@ -58,7 +65,10 @@ final class LeadershipPolicy {
         return present.containsKey(fault);
     }
 
-    /** Notes a forced step-down. If a fault has forced it, other leaders prefer other successors for some time. */
+    /**
+     * Records a forced step-down. If its reason is a fault, this node reports it as a recent fault for some time, so that later
+     * leaders prefer other successors.
+     */
     void onForced(StepDownReason reason, long now) {
         if (reason.harm() != Harm.NONE) {
             memory(reason, now).onSeen(now);
@@ -74,8 +84,9 @@ final class LeadershipPolicy {
     }
 
     /**
-     * What the leader of this term does now; empty if it has nothing to do or to say. A transfer or an election begins the backoff of all
-     * present faults, even if it fails: a transfer pauses writes.
+     * Decides what the leader of this term does about its faults; empty if there is nothing to do or to report. A transfer or an
+     * election begins the backoff of all present faults. It does so even if it fails, because each attempt at a transfer pauses
+     * writes.
      */
     Optional<Decision> decide(long term, List<Member> others, long now) {
         Optional<Decision> report = Optional.empty();
@@ -161,8 +172,8 @@ final class LeadershipPolicy {
     }
 
     /**
-     * The members that should abstain in favor of {@code best}: the less fit ones, unless their log is longer. Such a member has to be
-     * a candidate, because it would refuse its vote to the fitter one.
+     * The members that should not stand for election, so that {@code best} wins: those that are less fit, unless their log is
+     * longer. A member with a longer log has to remain a candidate, because it would refuse its vote to {@code best}.
      */
     private static List<String> abstainers(Member best, List<Member> others) {
         return names(others.stream()
@@ -170,7 +181,10 @@ final class LeadershipPolicy {
                 .toList());
     }
 
-    /** Ordered by name, starting after this node. Among equals, repeated transfers therefore reach every member. */
+    /**
+     * Returns the members in cyclic order of their names, starting after this node. With this order, repeated transfers among
+     * equally fit members reach every one of them.
+     */
     private List<Member> afterSelf(List<Member> others) {
         return others.stream()
                 .sorted(Comparator.comparing((Member member) -> member.node().compareTo(self) < 0)

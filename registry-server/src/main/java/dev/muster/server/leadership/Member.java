@@ -12,7 +12,10 @@ import java.util.List;
 public record Member(String node, Contact contact, Fitness fitness, long logIndex) {
     /** How well the leader reaches a member, from best to worst. */
     public enum Contact {
-        /** The member is ready, and has told its fitness in this term. An older answer may lack the fault that ended the last term. */
+        /**
+         * The member is ready, and has reported its fitness in the current term. An earlier report does not count, because it may
+         * lack the fault that ended the previous term.
+         */
         READY,
         /** The member answers heartbeats. */
         ANSWERS,

@@ -8,14 +8,14 @@ import java.util.Arrays;
  * Why a leader steps down. The first six reasons are faults that the {@link LeadershipPolicy} weighs, in this order. The other reasons
  * are forced: they need no fitter successor, and wait for no backoff.
  *
- * <p>If a fault follows the leadership, as a wrong MTU on all links does, each node steps down more and more rarely,
- * down to once in 10 minutes. A leader whose commits stall leads again if no other node is elected within 3 s. Each
- * election can discard the large write that blocks the small ones.
+ * <p>If a fault affects whichever node leads, as a wrong MTU on all links does, each node steps down more and more rarely, down
+ * to once in 10 minutes. A leader whose commits stall leads again if no other node is elected within 3 s. Each election can
+ * discard the large write that blocks the small ones.
  *
- * <p>The 2.5 to 4 s until a leader with an unreachable client port hands over count from the first forwarded call.
- * While messages of the leader arrive slowly, and for 11 s afterwards (longer across an election), the election
- * timeouts are up to four times as long. With only the leader's link saturated, a new leader served after 3.1 to 4.8 s
- * in six runs of the network test {@code thin-leader}.
+ * <p>A leader with an unreachable client port hands over 2.5 to 4 s after the first call that a follower forwards to it. While
+ * messages of the leader arrive slowly, and for 11 s afterwards (longer across an election), the election timeouts are up to four
+ * times as long. With only the leader's link saturated, a new leader served after 3.1 to 4.8 s in six runs of the network test
+ * {@code thin-leader}.
  */
 public enum StepDownReason {
     STALLED_COMMITS("stalled commits", Harm.STOPS_WRITES, Duration.ofSeconds(4)),
@@ -63,8 +63,8 @@ public enum StepDownReason {
     }
 
     /**
-     * The upper limit of the backoff. It is shorter for an outage than for a slow cluster, where each leader change does harm of its
-     * own.
+     * The upper limit of the backoff. It is longer for a fault that only slows the cluster than for one that causes an outage,
+     * because in a cluster that still works each leader change is a disruption of its own.
      */
     Duration longestBackoff() {
         return harm == Harm.SLOWS ? Duration.ofHours(4) : Duration.ofMinutes(10);

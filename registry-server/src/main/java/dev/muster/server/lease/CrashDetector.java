@@ -29,11 +29,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides on the leader which sessions are suspected. A suspicion needs evidence: a client that has asked for crash detection has closed the
- * connection of its newest stream, and has opened no other stream within a grace. In each case of doubt, the lease decides as usual.
+ * Decides on the leader which client sessions are suspected of having crashed; their instances then get no calls. A suspicion
+ * needs evidence: a client that has asked for crash detection has closed the connection of its newest stream, and has opened no
+ * other stream within a grace period. In any doubtful case there is no suspicion, and the lease expires as usual.
  *
- * <p>The end of a suspicion needs no memory of its start: whenever the state suspects a session that has a stream at this leader, the
- * leader clears the suspicion. Thread-safe; the work runs on the event loop.
+ * <p>Any leader can clear a suspicion, not only the one that raised it: it does so whenever a session is suspected in the
+ * replicated state and has a stream at this leader. Thread-safe; the work runs on the event loop.
  *
  * <p>While a client stays away, the same leader hides its instances again as soon as they serve and their service can
  * spare them. After each false suspicion, the grace of that session becomes four times as long, for an hour, at the
@@ -41,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CrashDetector implements ReplicaListener {
     /**
-     * How late the grace timer may fire. A later one shows that the node was paused or overloaded, and may not have read the client's
-     * next hello yet.
+     * How late the timer of the grace period may fire and still raise a suspicion. A longer delay shows that this node was paused
+     * or overloaded, so it may not yet have read the hello message of a client that has reconnected.
      */
     private static final Duration MAX_LATENESS = Duration.ofMillis(100);
 
@@ -73,7 +74,7 @@ public final class CrashDetector implements ReplicaListener {
     private final DisconnectBurst burst;
     private final Map<Long, Client> clients = new HashMap<>();
 
-    /** The evidence against each session that has not returned. */
+    /** The disconnect report of each session whose client has not reconnected, by session id. */
     private final Map<Long, ReportDisconnectRequest> missing = new HashMap<>();
 
     private final Set<Long> clearing = new HashSet<>();
@@ -84,8 +85,8 @@ public final class CrashDetector implements ReplicaListener {
     /**
      * Creates a detector. The caller adds it to the listeners of the replica.
      *
-     * @param loop that of the reaper
-     * @param firstGrace zero if this node raises no suspicions
+     * @param loop the event loop on which {@code reaper} runs
+     * @param firstGrace the initial grace period of each session; zero if this node raises no suspicions
      */
     public CrashDetector(
             Replica replica,
@@ -142,7 +143,8 @@ public final class CrashDetector implements ReplicaListener {
         long latest = platform.nanos() + client.grace.plus(MAX_LATENESS).toNanos();
         platform.scheduleBehindConnections(client.grace, () -> {
             boolean isOnTime = platform.nanos() - latest <= 0;
-            // Wait for a read barrier, because the hello of a returning client waits for one, too.
+            // The hello message of a reconnecting client waits for a read barrier. Wait for one here too, so that the
+            // grace period does not end while such a message is still waiting.
             var unused = replica.linearize()
                     .whenCompleteAsync(
                             (nothing, failure) -> endGrace(evidence, client, isOnTime && failure == null), loop);

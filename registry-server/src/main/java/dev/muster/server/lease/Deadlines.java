@@ -35,7 +35,10 @@ final class Deadlines {
             this.id = id;
         }
 
-        /** Whether the lease has expired but the registry holds it. The deadline is then the end of the hold. */
+        /**
+         * Whether the lease has expired, but the expiry budget still keeps ("holds") its instances listed. The deadline is then
+         * the end of that hold.
+         */
         boolean held() {
             return held;
         }
@@ -55,7 +58,10 @@ final class Deadlines {
             }
         }
 
-        /** Whether the lease is older than the term, is not held, and has had no keep-alive in the term. */
+        /**
+         * Whether the owner of the lease has not contacted this leader yet: the lease existed at the start of the term, and has
+         * had no keep-alive since. False for a lease that the expiry budget holds.
+         */
         boolean isAbsent() {
             return absent && !held;
         }
@@ -131,12 +137,12 @@ final class Deadlines {
         queue.clear();
     }
 
-    /** Marks all leases as absent, at the start of a term. */
+    /** Marks all leases as absent, that is, not yet renewed at this leader. Called at the start of a term. */
     void expectReturns() {
         entries.values().forEach(entry -> entry.absent = true);
     }
 
-    /** The absent leases that end before this time. */
+    /** The ids of the leases that have not been renewed in this term and whose deadline is before this time. */
     Stream<Long> absent(long before) {
         return entries.values().stream()
                 .filter(entry -> entry.isAbsent() && entry.deadline < before)
@@ -169,7 +175,7 @@ final class Deadlines {
      * Removes up to {@code limit} overdue leases from the queue and marks them as pending.
      *
      * @param held whether to take held leases, whose hold is over, or the other leases
-     * @param delay the time from now for which an overdue lease stays; usually 0
+     * @param delay returns by how many nanoseconds from now to postpone the expiry of an overdue lease; usually 0
      */
     List<Entry> takeDue(boolean held, long now, int limit, ToLongFunction<Entry> delay) {
         List<Entry> due = new ArrayList<>();

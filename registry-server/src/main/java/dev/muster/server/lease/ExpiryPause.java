@@ -5,14 +5,17 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /**
- * Suspends expiries while renewals cannot reach the leader. Silence alone does not show that: the only client may have
- * died. Confined to the event loop.
+ * Suspends lease expiry while renewals cannot reach the leader. The caller has to detect that condition: a lack of renewals does
+ * not prove it, because the only client may have died. Confined to the event loop.
  */
 final class ExpiryPause {
-    /** The longest pause: expiries resume this long after a fault has begun. The next pause needs the same time without the fault. */
+    /**
+     * The longest pause: expiries resume this long after a fault has begun. Another pause is possible only after the fault has
+     * been absent for the same time.
+     */
     static final Duration LONGEST = Duration.ofMinutes(1);
 
-    /** The longest time until a fault is detected. Leases get it back in addition to the pause. */
+    /** The longest time that it takes to detect a fault. At the end of a pause, leases are extended by this time plus the pause. */
     private static final Duration DETECTION = Duration.ofSeconds(5);
 
     private final BooleanSupplier isUnreachable;

@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  *       so the outcome is certain once the barrier is applied.
  *   <li>If the process was suspended, it received no keep-alives in that time. The reaper extends every lease by that
  *       time.
- *   <li>The leases of a backup get more time, in each term that begins during the pause of the locks.
+ *   <li>Leases restored from a backup get extra time, in each term that begins while locks are still paused after the restore.
  *   <li>No lease expires while a fleet of clients is reconnecting; {@link ReconnectStorm} limits that time.
  *   <li>No lease expires while the client port is unreachable, or the links of the leader are full; {@link ExpiryPause} limits that time.
  *   <li>After a restart of a majority, leases stay until their owners can have found the nodes; {@link RestartWait} limits that time.
@@ -188,7 +188,7 @@ public final class LeaseReaper implements ReplicaListener {
      * because only late ticks show how long the process was suspended.
      */
     private boolean keepsTicking() {
-        // Set before the state is read, so that a lease that arrives meanwhile wakes the reaper.
+        // Set the flag before reading the state, so that a lease that is granted meanwhile wakes the reaper.
         asleep.set(term != 0);
         boolean hasWork = term != 0 && (replica.state().leases().size() > 0 || !renewals.isEmpty());
         if (hasWork) {
@@ -209,7 +209,7 @@ public final class LeaseReaper implements ReplicaListener {
         return term;
     }
 
-    /** Whether clients could not be expected to reach this leader in time, at the last tick. */
+    /** Whether expiries were suspended at the last tick, because clients could not be expected to reach this leader in time. */
     boolean delaysExpiries() {
         return delaysExpiries;
     }

@@ -17,12 +17,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether a majority of the members has restarted together, and how long ago. That is so if one term began while each of them
- * was away: after the newest term on its disk, and not after the term of the first leader of its process. In a rolling restart,
- * each term begins while at most one member is away. A node that starts without data, as after a restore, does not count.
+ * Detects that a majority of the members has restarted together, and how long ago. That is the case if the same Raft term began
+ * while each of them was down. A member was down at the start of a term if that term is above the newest term on its disk, and
+ * not above the term of the first leader that its new process has seen. In a rolling restart, each term begins while at most one
+ * member is down. A node that starts without data, as after a restore, does not count.
  *
- * <p>A node that was away tells the others for {@link #WAIT}. Each member thus knows when the wait ends, and from the leader
- * which leases are still absent, so a further leader continues the wait. Members of older releases tell nothing. Confined to the event loop.
+ * <p>After such a restart, lease expiry waits up to {@link #WAIT} for clients to reconnect. For that long, a restarted node sends
+ * notices to the others. Each member thus knows when the wait ends, and learns from the leader which leases have not been renewed
+ * yet, so the next leader can continue the wait. Members of older releases send no notices. Confined to the event loop.
  */
 final class MajorityRestart {
     /**
@@ -34,7 +36,10 @@ final class MajorityRestart {
     /** How often notices are repeated, because one may be lost, and its receiver may start later. */
     private static final Duration NOTICE_INTERVAL = Duration.ofSeconds(1);
 
-    /** The maximum number of absent leases in a notice. With more, the leader lists none, and its successor waits for all. */
+    /**
+     * The maximum number of leases that a notice lists as not yet renewed. If there are more, the leader lists none, and its
+     * successor waits for all leases.
+     */
     static final int MAX_TOLD_LEASES = 1_000;
 
     /** The terms that began while a member was away, and when it learned of the last one. */
@@ -53,7 +58,7 @@ final class MajorityRestart {
     private long firstLeaderNanos;
     private long waitTerm;
     private long waitEnd;
-    /** The leases that no leader has seen renewed during the wait; null if that may be any. */
+    /** The leases that no leader has seen renewed since the restart; null if they are unknown, in which case all leases are awaited. */
     private @Nullable Set<Long> absentLeases;
 
     MajorityRestart(Replica replica, EventLoop loop) {
@@ -90,7 +95,10 @@ final class MajorityRestart {
         }
     }
 
-    /** Records that the owners of all other leases have returned. */
+    /**
+     * Narrows the wait to these leases, because the owners of all other leases have reconnected. Ignores a list that is too long
+     * for a notice.
+     */
     void awaitOnly(List<Long> leases) {
         if (leases.size() <= MAX_TOLD_LEASES) {
             absentLeases = new HashSet<>(leases.stream().filter(this::awaits).toList());
@@ -111,12 +119,12 @@ final class MajorityRestart {
         return waitTerm;
     }
 
-    /** The rest of the wait; 0 if there is none. */
+    /** The remaining time for which lease expiry waits for clients after a restart; 0 if there is no such wait. */
     long remainingNanos(long now) {
         return waitTerm == 0 ? 0 : Math.max(0, waitEnd - now);
     }
 
-    /** Whether this process has known a leader for the time of a wait. */
+    /** Whether at least {@link #WAIT} has passed since this process first learned of a leader. */
     boolean isSettled(long now) {
         return hasKnownLeader && now - firstLeaderNanos >= WAIT.toNanos();
     }
@@ -135,7 +143,10 @@ final class MajorityRestart {
         }
     }
 
-    /** Starts the wait for a newer term. For the same term, keeps the earliest end, because a notice may have been delayed. */
+    /**
+     * Starts the wait for clients if the restart has a newer term than the known one. For the same term, keeps the earliest end
+     * time, because a later one may come from a delayed notice.
+     */
     private void waitUntil(long term, long end) {
         if (term > waitTerm) {
             waitTerm = term;

@@ -21,17 +21,17 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Marks instances of Consul clients as down on the leader, when the lease of their TTL check has ended. That is a fact of the
- * replicated state, and the command fails if a heartbeat has changed the instance since. Runs on each node, whatever its settings are,
- * because each one can become the leader. All work is confined to the event loop.
+ * Marks instances of Consul clients as down on the leader, when the lease of their TTL check has ended. The end of the lease is
+ * recorded in the replicated state, and the command that marks the instance fails if a heartbeat has changed the instance since.
+ * Runs on each node, whatever its settings are, because each one can become the leader. All work is confined to the event loop.
  *
  * <p>These clients know only one address, so the outage of one node can stop their heartbeats. Therefore an instance is marked at
  * once only if all members have answered throughout its TTL. Otherwise it keeps its status until they have, at most for the time for
  * which the registry holds expired leases.
  *
- * <p>The instance is not removed, because Spring does not notice that by default. An update in the name of its owner
- * would fail when the owner's permissions end, and a third state of leases would change snapshots and each user of
- * leases.
+ * <p>Rejected: removing the instance (by default, a Spring client does not notice that); an ordinary update in the name of its
+ * owner (it would fail once the owner's permissions end); a third state of leases (it would change snapshots and all code that
+ * uses leases).
  */
 public final class MissedChecks implements ReplicaListener {
     static final Duration TICK = Duration.ofMillis(500);
@@ -39,7 +39,10 @@ public final class MissedChecks implements ReplicaListener {
     /** The number of commands that may wait for their outcome. */
     static final int MAX_PENDING = 1_000;
 
-    /** A check without heartbeats. The next heartbeat gives it another lease. */
+    /**
+     * A TTL check whose lease has ended for lack of heartbeats. The lease identifies this miss, because the next heartbeat gives
+     * the check a new lease.
+     */
     private record Missed(InstanceName instance, long lease) {}
 
     private final Replica replica;
@@ -50,7 +53,10 @@ public final class MissedChecks implements ReplicaListener {
     private long term;
     /** When this leader has first seen each overdue check. */
     private Map<Missed, Long> overdueSince = Map.of();
-    /** Since when all members have answered this leader; empty if one did not the last time. */
+    /**
+     * The time since which all members have answered this leader without interruption; empty if a member failed to answer the
+     * last poll.
+     */
     private OptionalLong completeSince = OptionalLong.empty();
 
     private boolean asking;

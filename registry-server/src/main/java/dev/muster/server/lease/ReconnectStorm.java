@@ -8,12 +8,13 @@ import java.util.ArrayDeque;
 import java.util.List;
 
 /**
- * Decides whether expiries wait for a fleet of clients: for {@link ReturningSessions} after an election or the loss of a follower,
- * and at any time while many sessions renew late. Dead processes renew nothing, so they never look like a storm. Confined to the event loop.
+ * Decides whether to delay lease expiry because of a reconnect storm: while many sessions reconnect after an election or the loss
+ * of a follower ({@link ReturningSessions}), and at any time while many sessions renew late. Dead processes renew nothing, so
+ * they never look like a storm. Confined to the event loop.
  *
- * <p>With fewer than 100 sessions there is no storm. If 10,000 are missing, a new leader waits at least 50 s. Renewals
- * are late after more than half of the lease time, and make a storm if 100 sessions renew late within 5 s. All these
- * delays together end after 2 minutes. Meanwhile a node starts the newest connections first.
+ * <p>With fewer than 100 sessions there is no storm. If 10,000 are missing, a new leader waits at least 50 s. Renewals are late
+ * after more than half of the lease time, and make a storm if 100 sessions renew late within 5 s. All these delays together end
+ * after 2 minutes. During a storm, a node admits its newest waiting connections first.
  */
 final class ReconnectStorm {
     private ReturningSessions returning;
@@ -42,8 +43,8 @@ final class ReconnectStorm {
         returning.onRenewal(renewals, now);
         for (int position = 0; position < renewals.size(); position++) {
             Deadlines.Entry lease = renewals.entry(position, deadlines);
-            // Only sessions count as late: clients renew them after a third of the ttl, but other leases on any
-            // schedule.
+            // Count only sessions: clients renew a session after a third of its ttl, so a renewal after half of it is
+            // late. Other leases may be renewed on any schedule.
             if (lease != null && lease.isHalfOver(renewals.arrival()) && sessions.get(lease.id) != null) {
                 lateRenewals.add(now);
                 if (lateRenewals.size() > ReturningSessions.FLEET) {

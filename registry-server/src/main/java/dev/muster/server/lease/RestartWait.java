@@ -10,9 +10,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Decides which overdue leases stay after a {@link MajorityRestart}. The nodes may have new addresses, which clients learn only when
- * their DNS caches expire. Unlike a {@link ReconnectStorm}, the wait concerns only leases that no leader has seen renewed since,
- * and none that carries a lock. Confined to the event loop.
+ * Postpones the expiry of overdue leases after a majority of the nodes has restarted ({@link MajorityRestart}), to wait for their
+ * clients. The nodes may have new addresses, which clients learn only when their DNS caches expire. Unlike a
+ * {@link ReconnectStorm}, the wait concerns only leases that no leader has seen renewed since, and none that carries a lock.
+ * Confined to the event loop.
  *
  * <p>A lease or session under which a lock is registered directly does not wait, so its instances end with the lock.
  * After a renewal, or with a new lease, the ordinary ttl and crash detection apply. When the leader keeps the first
@@ -38,7 +39,7 @@ final class RestartWait {
     private final EventLoop loop;
     private final OnDemandTimer checks;
 
-    /** The term of the restart for which {@link #waits} was decided. */
+    /** The term that began with the restart for which this node last decided whether to wait; {@link #waits} is that decision. */
     private long decidedTerm;
 
     private boolean waits;
@@ -53,14 +54,17 @@ final class RestartWait {
         this.lastSurvey = loop.nanos();
     }
 
-    /** Starts checking for the end of the waits that earlier processes of this node have left unfinished. */
+    /**
+     * Starts the timer that resets the count of interrupted waits, if an earlier process of this node has left that count above
+     * 0. The count is reset when no wait for clients is left to finish.
+     */
     void start() {
         if (unfinished.count() > 0) {
             checks.start();
         }
     }
 
-    /** Records which leases are still absent. The leader of this term calls it at each tick. */
+    /** Records which leases have not been renewed since the restart. The leader of this term calls it at each tick. */
     void survey(Deadlines deadlines, long term, long now) {
         if (restart.remainingNanos(now) == 0 || term < restart.term() || now - lastSurvey < STEP.toNanos()) {
             return;

@@ -13,16 +13,19 @@ import java.util.Set;
  * that reconnect all the time cannot delay expiries. Confined to the event loop.
  */
 final class ReturningSessions {
-    /** A fleet is returning while this many sessions have returned within {@link #WINDOW}. */
+    /** The number of sessions that have to reconnect within {@link #WINDOW} to count as a mass reconnect, which delays lease expiry. */
     static final int FLEET = 100;
 
     /** The sliding window for counting returns. Longer than a client's timeout for one node plus its pause before it tries the next one. */
     static final Duration WINDOW = Duration.ofSeconds(5);
 
-    /** The grace period per absent session, because a reconnect storm can last longer than the window. */
+    /**
+     * The time that each session which has not reconnected yet adds to the delay of lease expiry. The sliding window alone is not
+     * enough, because a reconnect storm can last longer than the window.
+     */
     static final Duration TIME_OF_SESSION = Duration.ofMillis(5);
 
-    /** The longest time for which a fleet counts as returning. */
+    /** The longest time for which reconnecting clients can delay lease expiry. */
     static final Duration MAX_RETURN = Duration.ofMinutes(2);
 
     private final Set<Long> absent = new HashSet<>();

@@ -20,16 +20,17 @@ import org.jspecify.annotations.Nullable;
  * Finishes on the leader the work that did not fit into one command: it removes the remaining instances of ended leases, and applies
  * the start or end of maintenance to the remaining instances. It also ends maintenance whose time is over.
  *
- * <p>Each command changes a limited number of instances, and is followed by a short pause. In that pause the writes that have waited
- * get a log entry of their own; in one entry with the next command they would wait for that, too. The pause is only a part of the time
- * of the command, because dead instances get calls until they are removed.
+ * <p>Each command changes a limited number of instances, and is followed by a short pause. The pause lets the waiting writes of
+ * clients go into a log entry of their own; if they shared an entry with the next command, they would have to wait for that
+ * command, too. The pause is only a fraction of the duration of the command, because dead instances get calls until they are
+ * removed.
  *
  * <p>The commands contain no instance ids and can be repeated safely. All work is confined to the event loop.
  */
 public final class Sweeper implements ReplicaListener {
     private static final Duration INTERVAL = Duration.ofMillis(500);
 
-    /** The time of a command divided by this number is the pause after it. */
+    /** The ratio of the duration of a command to the pause after it. */
     private static final int COMMAND_TO_PAUSE = 4;
 
     private final Replica replica;
@@ -48,7 +49,10 @@ public final class Sweeper implements ReplicaListener {
         this.ends = new OnDemandTimer(loop, INTERVAL, this::sweep, this::awaitsEnd);
     }
 
-    /** Starts a sweeper. It runs until the event loop is closed. {@code epochMillis} is the clock of the stamps. */
+    /**
+     * Starts a sweeper. It runs until the event loop is closed. {@code epochMillis} is the wall clock with which the leader
+     * timestamps commands.
+     */
     public static void start(Replica replica, EventLoop loop, LongSupplier epochMillis) {
         Sweeper sweeper = new Sweeper(replica, loop, epochMillis);
         replica.addListener(sweeper);

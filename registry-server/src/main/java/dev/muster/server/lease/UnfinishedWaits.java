@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The number of {@linkplain RestartWait waits} in a row that this node has begun and not finished. It outlasts the process. The file is
- * not fsynced: its loss only permits further waits. Confined to the event loop.
+ * Counts how many times in a row this node has begun to {@linkplain RestartWait wait for clients after a restart} without
+ * finishing the wait. The count is stored in a file, so that it survives restarts and reveals a crash loop. The file is not
+ * fsynced, because its loss only permits further waits. Confined to the event loop.
  */
 public final class UnfinishedWaits {
     private static final Logger LOG = LoggerFactory.getLogger(UnfinishedWaits.class);

@@ -5,13 +5,17 @@ import dev.muster.core.lock.LockHold;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Measures the hold on one lock on the leader's monotonic clock, within one term. Confined to the event loop. */
+/**
+ * Measures how long the current holder may still hold one lock, on the leader's monotonic clock and within one term. Confined to
+ * the event loop.
+ */
 final class HoldTimer {
     private static final long MILLISECOND = TimeUnit.MILLISECONDS.toNanos(1);
 
     /**
-     * Bounds of the interval at which the remaining time of a kept lock is replicated, normally a twentieth of that time. A leader
-     * change extends the lock by at most one interval.
+     * Bounds of the interval at which the remaining time of a kept lock (one with a fixed end that renewals do not move) is
+     * written to the log. The interval is normally a twentieth of the remaining time. A leader change extends the lock by at most
+     * one interval.
      */
     private static final long MIN_COUNT_INTERVAL = TimeUnit.SECONDS.toNanos(1);
 
@@ -21,7 +25,10 @@ final class HoldTimer {
     private long deadline;
     private long nextCount;
 
-    /** Tracks the current hold. A new hold, or one with a new end, gets its full time. */
+    /**
+     * Updates the timer with the hold in the current state. The timer restarts with the full ttl if the hold is new, or if its
+     * holder has set a new fixed end.
+     */
     void follow(@Nullable LockHold current, long now) {
         LockHold before = hold;
         hold = current;
@@ -34,7 +41,10 @@ final class HoldTimer {
         }
     }
 
-    /** Extends the hold unless it is kept. Returns for how long after {@code arrival} it lasts, also under a later leader. */
+    /**
+     * Extends the hold to one ttl after {@code arrival}, unless it has a fixed end. Returns for how many nanoseconds after
+     * {@code arrival} the hold is guaranteed to last, even if the leader changes.
+     */
     long renew(long arrival) {
         if (hold == null) {
             return 0;
@@ -54,7 +64,7 @@ final class HoldTimer {
         return hold != null && now >= deadline;
     }
 
-    /** Whether the hold is over, or its remaining time should be stored. */
+    /** Whether a command is due: the hold has expired, or it has a fixed end and its remaining time should be written to the log again. */
     boolean isDue(long now) {
         return isOver(now) || (hold != null && hold.kept() && now >= nextCount);
     }

@@ -35,7 +35,10 @@ final class LockPages {
         return page.build();
     }
 
-    /** Returns at least the first {@code count} names. A lock has an instance, a hold, or both. */
+    /**
+     * Returns the sorted names of the visible locks after {@code after}: at least the first {@code count}, if there are that
+     * many. It searches both the registered instances and the holds, because a lock can appear in either or in both.
+     */
     private static SortedSet<String> names(RegistryState state, String after, int count, Predicate<String> visible) {
         SortedSet<String> names = new TreeSet<>();
         for (ServiceEntry service : state.catalog().servicesAfter(Locks.NAMESPACE, after)) {

@@ -35,10 +35,13 @@ import org.jspecify.annotations.Nullable;
  * the lock to the next waiter.
  */
 final class LockQueue {
-    /** Waits shorter than this get their own timer, because the ticks of the table are too coarse for them. */
+    /**
+     * A call that waits for less than this gets its own timer, because the periodic ticks of the {@link LockTable} are too coarse
+     * for it.
+     */
     private static final int EXACT_WAIT_MILLIS = 1_000;
 
-    /** A call other than Acquire, with the decision that it waits for. */
+    /** A queued renew, release or revoke call, with the action that handles it once no log entry about the lock is in flight. */
     private record Request(LockCall<?, ?> call, Consumer<LockState> decide) {}
 
     private final String name;
@@ -63,8 +66,9 @@ final class LockQueue {
     /**
      * Creates an empty queue.
      *
-     * @param attend learns whether the queue has to {@link #advance} after each change of the state: while its waiters depend on a
-     *     holder that does not use it
+     * @param attend is told whether {@link #advance} has to be called after each change of the registry state. That is necessary
+     *     while contenders wait for a holder that took the lock without this queue, because such a holder also releases it
+     *     without the queue.
      */
     LockQueue(
             String name,
@@ -101,7 +105,7 @@ final class LockQueue {
         request(call, lock -> takeAway(call));
     }
 
-    /** Ends the waits and the hold if their time is over. */
+    /** Refuses the calls whose wait time is over, and ends the hold if it has expired. */
     void tick() {
         checkWaits = !waiters.isEmpty();
         if (checkWaits || timer.isDue(loop.nanos())) {
@@ -195,7 +199,10 @@ final class LockQueue {
         }
     }
 
-    /** Ends the calls whose wait is over, unless the lock is about to be granted to them or to expire. */
+    /**
+     * Refuses the calls of this waiter whose wait time is over, unless the lock is about to be granted to the waiter, or about to
+     * expire.
+     */
     private void refuseOverdue(Waiter waiter, LockState lock, long now) {
         if (!waiter.isOverdue(now) || (lock.isFree() && waiter.equals(waiters.first(now)))) {
             return;
@@ -303,7 +310,10 @@ final class LockQueue {
         }
     }
 
-    /** Grants a free lock to the next waiter. During the turn of the watching clients, it does so only if that waiter's time is up. */
+    /**
+     * Grants a free lock to the next waiter. While the lock is deliberately left free for clients that only watch it
+     * ({@link WatchedLocks}), it is granted only if the wait time of that waiter is over.
+     */
     private void grantFreeLock(long now) {
         Waiter first = waiters.next(now);
         if (first != null && (!watched.isTurn(name, now) || first.isOverdue(now))) {
@@ -339,8 +349,8 @@ final class LockQueue {
         LockHold hold = lock.hold();
         if (hold == null
                 || !lock.wasGrantedTo(waiter.id().contender(), waiter.id().identity())) {
-            // After a conflict the waiter stays first in the queue: a client has registered the lock's instance just
-            // before.
+            // A conflict means that another client has just taken the lock by registering its instance directly. The
+            // waiter then stays first in the queue.
             if (result.hasError() && result.getError().getReason() != Reason.REASON_CONFLICT) {
                 waiters.remove(waiter.id());
                 waiter.fail(new ReplicaException(result.getError()));

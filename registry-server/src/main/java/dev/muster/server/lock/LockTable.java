@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Passes the calls for locks to the queue of their lock, while this node is the leader. A new term begins with empty queues and
- * gives each hold its full time. Requests have to be valid. Cancelling the result of {@link #acquire} leaves the queue. Thread-safe;
- * the work runs on the event loop.
+ * gives each hold its full time. Requests have to be valid. A caller leaves the queue by cancelling the future that
+ * {@link #acquire} returns. Thread-safe; the work runs on the event loop.
  */
 public final class LockTable implements ReplicaListener {
     static final int MAX_WAITING_CALLS = 50_000;
@@ -109,8 +109,8 @@ public final class LockTable implements ReplicaListener {
     }
 
     /**
-     * Revokes a lock. With the same {@code requestKey}, a repeated request does not take the lock from a later holder. Empty means no
-     * key.
+     * Revokes a lock. {@code requestKey} is an idempotency key, or empty for none: a repeated request with the same key does not
+     * take the lock from a later holder.
      */
     public CompletableFuture<RevokeLockResponse> revoke(RevokeLockRequest request, String requestKey, Stamp stamp) {
         Command.Builder command = Command.newBuilder().setRevokeLock(request);
@@ -173,7 +173,7 @@ public final class LockTable implements ReplicaListener {
         queue.release(call);
     }
 
-    /** A request without a contender gets one that no other request has. */
+    /** Returns the request, with a unique contender id added if the client has sent none. */
     private AcquireLockRequest withContender(AcquireLockRequest request) {
         if (!request.getContender().isEmpty()) {
             return request;
@@ -244,7 +244,10 @@ public final class LockTable implements ReplicaListener {
         queues.values().removeIf(LockQueue::isIdle);
     }
 
-    /** Finds the holds that no queue has granted: those of earlier terms, and of registered locks that were taken away. */
+    /**
+     * Creates a queue for each hold that has none, so that the hold expires. Such holds come from earlier terms, or from the
+     * revocation of a lock that a client took by registering its instance directly.
+     */
     private void searchHolds(TermCommandSubmitter current) {
         for (LockHold hold : replica.state().locks().all()) {
             if (!queues.containsKey(hold.name())) {

@@ -25,11 +25,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log as the leader of one term uses it. Commands are executed only in this term, and an answer counts only if a majority has
- * confirmed this term after it was decided. Confined to the event loop.
+ * Submits the lock commands of the leader of one term to the Raft log. The commands are executed only in this term. An answer
+ * that needs no command is sent only after a majority has confirmed that this node still leads this term. Confined to the event
+ * loop.
  */
 final class TermCommandSubmitter {
-    /** The delay before a failed command is settled, so that it is not retried in a tight loop. */
+    /** The delay before the failure of a command is passed to its caller, so that the command is not retried in a tight loop. */
     private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
 
     private static final Set<Reason> DECISIONS =
@@ -51,7 +52,7 @@ final class TermCommandSubmitter {
         return replica.state();
     }
 
-    /** The wall-clock time that the next command would get. Only for messages. */
+    /** The wall-clock time with which the next command would be stamped. Use it only in the text of messages. */
     long epochMillis() {
         return wallClock.getAsLong();
     }
@@ -61,7 +62,7 @@ final class TermCommandSubmitter {
         return replica.leadership().leaderAddress();
     }
 
-    /** Begins a command of this node. */
+    /** Returns a command builder with this node as the principal. */
     Command.Builder command() {
         return Command.newBuilder()
                 .setStamp(Stamp.newBuilder().setNode(replica.node()).setPrincipal(replica.node()));

@@ -11,11 +11,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A contender in the queue of a lock. It has several calls if it has repeated its request at another node, and none between two
- * calls that keep its place. Confined to the event loop.
+ * A contender (one attempt of a client to acquire a lock) in the queue of that lock. It has several open calls if the client has
+ * repeated its request at another node. It has none between two calls of a client that splits a long wait into short calls and
+ * keeps its place in the queue. Confined to the event loop.
  */
 final class Waiter {
-    /** How long a place is kept without a call. */
+    /** How long a contender keeps its place in the queue between two calls. */
     private static final Duration PLACE_TIME = Duration.ofSeconds(1);
 
     /** Identifies a contender. Equal contender strings of different principals are different contenders. */
@@ -51,7 +52,10 @@ final class Waiter {
                         .setContender(first.request().getContender()));
     }
 
-    /** Adds a call. It ends the reservation of a kept place, so the contender is gone if the call is cancelled. */
+    /**
+     * Adds a call. If the contender's place in the queue was reserved until its next call, that reservation ends, so the
+     * contender leaves the queue if this call is cancelled.
+     */
     void add(LockCall<AcquireLockRequest, AcquireLockResponse> call) {
         calls.add(call);
         placeEnd = call.arrival();

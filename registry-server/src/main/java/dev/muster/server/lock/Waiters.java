@@ -39,8 +39,8 @@ final class Waiters {
     }
 
     /**
-     * The first contender, if it has a waiting call; otherwise null. One that is between two calls may never come back, and would block
-     * the lock.
+     * The first contender, if it has a waiting call; otherwise null. A contender that is between two calls is not granted the
+     * lock, because it may never call again, and the lock would then stay blocked.
      */
     @Nullable
     Waiter next(long now) {

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * The metrics of keyspaces. They contain no names, because the page is public, so the number of series is fixed. They
- * are computed for each page, one keyspace at a time. Thread-safe.
+ * The metrics of keyspaces. They name no keyspace, because the metrics page is public; the number of series is therefore fixed.
+ * They are computed at each scrape, one keyspace at a time. Thread-safe.
  */
 final class KeyspaceGauges {
     private static final double NEARLY_USED_UP = 0.9;

@@ -82,8 +82,9 @@ final class MaintenanceAbsences {
     }
 
     /**
-     * Tracks a removed instance if maintenance covers it, and returns the capacity used. A keeper keeps its status during maintenance,
-     * so it is judged only by its host.
+     * Tracks a removed instance if maintenance covers it, and returns the number of instance-host pairs that this adds. An
+     * ordinary instance must also have been marked as in maintenance. A keeper is not marked during maintenance, so it suffices
+     * that its host is in maintenance.
      */
     private int addIfPlanned(RegistryState state, Event removal) {
         InstanceName name = InstanceName.of(removal.getKey());

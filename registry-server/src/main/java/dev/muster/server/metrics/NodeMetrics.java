@@ -244,7 +244,7 @@ public final class NodeMetrics {
         state = current;
     }
 
-    /** Sets the source of the certificate expiry times, by the uses {@code node} and {@code authority}. */
+    /** Sets the source of the certificate expiry times. The keys of its map are {@code node} and {@code authority}. */
     public void followCertificates(Supplier<Map<String, Instant>> expiry) {
         certificates = expiry;
     }

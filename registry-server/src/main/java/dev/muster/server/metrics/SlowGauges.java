@@ -14,10 +14,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gauges whose computation takes long in a large registry, and reads files at first. So only one count runs at a time, and a page waits
- * for it only briefly; then it shows the previous count. Thread-safe.
+ * Collects gauges that are slow to compute: the computation takes long in a large registry, and its first run reads files. Only
+ * one computation runs at a time. A scrape waits for it only briefly, and otherwise shows the previous result. Thread-safe.
  *
- * @param <T> the result of a count
+ * @param <T> the result of a computation
  */
 final class SlowGauges<T> implements MultiCollector {
     static final Duration MAX_AGE = Duration.ofMinutes(5);
@@ -36,8 +36,8 @@ final class SlowGauges<T> implements MultiCollector {
     /**
      * Creates the collector.
      *
-     * @param counter begins a count
-     * @param gauges converts a count; it gets null if there is no recent one
+     * @param counter starts a computation
+     * @param gauges converts a result to gauges; it gets null if there is no recent result
      * @param nanos a monotonic clock
      */
     SlowGauges(

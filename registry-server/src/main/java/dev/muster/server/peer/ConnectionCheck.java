@@ -14,10 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects and replaces the dead connections of a pool. A timeout alone cannot distinguish them from connections to an
- * overloaded node, and closing those would add to the load. So a connection is dead only if its probe stays unanswered
- * well after a later probe on a new connection was answered, and no thread of the node is stuck in other work. Confined
- * to its ticks, which run only while a request waits.
+ * Detects and replaces the dead connections of a pool. A timeout alone cannot distinguish them from connections to an overloaded
+ * node, and closing those would add to the load. So a connection is dead only if its probe stays unanswered well after a later
+ * probe on a new connection was answered, and no thread of the node is stuck in other work. The state is accessed only by the
+ * periodic checks (ticks), which run one at a time, and only while a request waits.
  */
 final class ConnectionCheck {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionCheck.class);
@@ -32,8 +32,8 @@ final class ConnectionCheck {
     private static final int MAX_PATIENCE = 64;
 
     /**
-     * The wait for an answer on the old connection doubles with each replacement within this period, because on a slow
-     * link a probe waits behind a large request.
+     * If a connection was replaced within this period, the next silent connection gets twice as long to answer. On a slow link a
+     * probe waits behind a large request, so the replaced connection may not have been dead.
      */
     private static final Duration CALM = Duration.ofSeconds(20);
 

@@ -70,8 +70,9 @@ public final class LeaderLink implements Freshness.LeaderConfirm, ReplicaListene
     }
 
     /**
-     * Closes the connections of forwarded calls, unless a leader is known again. TCP would deliver their writes when the network
-     * heals, long after the callers have given up, and these would replace newer ones.
+     * Closes the connections of forwarded calls, unless a leader is known again. Otherwise TCP would deliver the buffered write
+     * requests when the network recovers, long after their callers have given up, and these stale writes would overwrite newer
+     * ones.
      */
     public void discardUndelivered() {
         if (!leader.isKnown()) {

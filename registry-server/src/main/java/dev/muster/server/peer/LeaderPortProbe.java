@@ -12,9 +12,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a follower complain to all members while it cannot reach the client port of its leader. The follower probes that
- * port only after a cause: its own requests get no answer, or another follower complains. Thread-safe; the fields
- * without {@code volatile} are confined to the ticks.
+ * Probes the client port of the leader from a follower, and sends a complaint to all members while the port is unreachable.
+ * Probing starts only when requests of this node get no answer, or when another follower complains. Thread-safe; only the
+ * periodic task accesses the fields without {@code volatile}.
  */
 final class LeaderPortProbe {
     private static final Duration TICK = Duration.ofMillis(125);

@@ -6,9 +6,9 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Runs a check at an interval for as long as it has work, and tells it whether this node keeps up with its connections.
- * The silence that an overloaded node observes, or causes, says nothing about the network. Thread-safe; the ticks run one
- * after the other.
+ * Runs a check periodically for as long as the check has work, and tells it whether this node is overloaded. The check needs to
+ * know that, because missing answers do not indicate a network fault while this node is too slow to send or read messages.
+ * Thread-safe; the ticks run one after the other.
  */
 final class LoadAwareTicks {
     private static final Duration MAX_LAG = Duration.ofMillis(200);

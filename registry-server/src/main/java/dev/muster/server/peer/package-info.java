@@ -15,10 +15,10 @@
  * of all members ({@code LeaderPortProbe}). The other followers then probe for themselves. Any answer, and a connection
  * that the leader closes, proves that the port is reachable.
  *
- * <p>When the members without a complaint are no majority, {@code ExpiryPause} suspends expiries, and
- * {@code UnreachableLeader} reports that, with the members whose client ports answer. A node whose threads lag, or
- * whose new connections queue up, neither complains nor steps down ({@code LoadAwareTicks}). During congestion,
- * complaints only suspend expiries.
+ * <p>When so many members complain that the rest are no majority, {@code ExpiryPause} suspends expiries.
+ * {@code UnreachableLeader} then reports the fault, and proposes the members whose client ports answer as successors. A node
+ * whose threads lag, or whose new connections queue up, neither complains nor steps down ({@code LoadAwareTicks}). During
+ * congestion, complaints only suspend expiries.
  *
  * <p>Rejected: a pause whenever no renewal arrives (the death of the only client looks the same, and one client on the
  * leader's own host would hide the fault); short keep-alives of gRPC (they close the connections of an overloaded

@@ -3,7 +3,7 @@ package dev.muster.server.problem;
 
 /** The values of {@link dev.muster.v1.Problem#getCause}. A notifier sends one message for all problems with the same cause. */
 public final class Causes {
-    /** The nodes and their hosts. A notifier uses the same cause for a registry that does not answer. */
+    /** The cause of problems with the nodes of the registry or their hosts. A notifier also uses it when the registry does not answer. */
     public static final String REGISTRY = "registry";
 
     public static final String ACCESS = "access";
@@ -17,7 +17,7 @@ public final class Causes {
         return "host:" + name;
     }
 
-    /** The units of a manifest, on all hosts. */
+    /** Returns the cause that is shared by the problems of all units of this manifest, on all hosts. */
     public static String manifest(String name) {
         return "manifest:" + name;
     }

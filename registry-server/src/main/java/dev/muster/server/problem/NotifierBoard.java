@@ -14,8 +14,10 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps the newest note of the notifiers, and knows which of them cannot deliver. It is not replicated, because notifiers have to agree
- * just when the cluster has no majority. They send their note to every node, so one running node is enough. Thread-safe.
+ * Lets the notifiers (the programs that send alerts about problems) share a note: an opaque record of what they have already
+ * sent. Keeps the newest note, and tracks which notifiers cannot deliver their alerts. The note is not replicated through the
+ * log, because notifiers have to coordinate especially when the cluster has no majority. Instead they send it to every node, so
+ * one running node is enough. Thread-safe.
  */
 public final class NotifierBoard {
     private static final int MAX_FAILING = 16;
@@ -35,7 +37,10 @@ public final class NotifierBoard {
         this.clockMillis = clockMillis;
     }
 
-    /** Takes a valid request, and returns the newest note. */
+    /**
+     * Stores the notifier's record of sent alerts (its note) if that is newer than the stored one, records whether the notifier
+     * fails to deliver, and returns the newest note. The request must be valid.
+     */
     public synchronized NotifierNote share(ShareNoteRequest request) {
         long now = forgetOld();
         Failure known = failing.remove(request.getNotifier());

@@ -25,7 +25,7 @@ public final class ProblemList {
 
     private ProblemList() {}
 
-    /** Starts a problem with the fields that each one has, apart from its start and its texts. */
+    /** Returns a builder with the fields that every problem has, except for the start time, the text and the remedy. */
     public static Problem.Builder problem(String id, ProblemKind kind, Severity severity, String cause) {
         return Problem.newBuilder()
                 .setId(id)
@@ -34,7 +34,10 @@ public final class ProblemList {
                 .setCause(cause);
     }
 
-    /** Returns the problems with different ids, the worst first. Of those that several nodes report, it keeps the worst and oldest. */
+    /**
+     * Returns the problems without duplicate ids, the worst first. If several nodes report the same id, it keeps the most severe
+     * report, and among those the oldest.
+     */
     public static List<Problem> join(Collection<Problem> problems) {
         Map<String, Problem> byId = new HashMap<>();
         problems.forEach(problem -> byId.merge(
@@ -42,7 +45,7 @@ public final class ProblemList {
         return byId.values().stream().sorted(WORST_FIRST).toList();
     }
 
-    /** Returns an answer with the worst problems that fit into it, and with the numbers of all. */
+    /** Returns a response with as many of the worst problems as fit into it, and with the total number of problems of each severity. */
     public static ListProblemsResponse.Builder answer(Collection<Problem> problems) {
         ListProblemsResponse.Builder answer = ListProblemsResponse.newBuilder();
         int bytes = 0;

@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * Remembers the certificates whose requests this node refuses because they identify no valid principal. One is a problem only while its
- * client keeps trying, so a single command with the wrong certificate is none. Thread-safe.
+ * Remembers the certificates whose requests this node refuses because they identify no valid principal. A certificate is reported
+ * as a problem only while its client keeps trying, so a single command with the wrong certificate is not reported. Thread-safe.
  */
 public final class RefusedCertificates {
     static final int MAX_ENTRIES = 500;
 
-    /** How long the refusals have to go on. */
+    /** How long a certificate has to be refused repeatedly before it is reported as a problem. */
     private static final long MIN_MILLIS = Duration.ofSeconds(15).toMillis();
 
     /** How long an entry stays after its last refusal. A keeper retries once a minute. */
@@ -50,7 +50,7 @@ public final class RefusedCertificates {
         }
     }
 
-    /** Returns the certificates that these rules would still refuse. */
+    /** Returns a problem for each certificate that has been refused for long enough, and that these access rules would still refuse. */
     synchronized List<Problem> problems(AccessControl access) {
         long now = clockMillis.getAsLong();
         forgetOld(now);

@@ -195,8 +195,8 @@ public final class RaftReplica implements Replica {
     }
 
     /**
-     * Waits for the commit index and not only for the applied index: a follower may already have shown entries that are
-     * committed and that this node has not applied.
+     * Confirms the leadership, and waits until this node has applied all entries up to the current commit index. The applied
+     * index would not suffice: a follower may already have shown clients committed entries that this node has not applied yet.
      */
     @Override
     public CompletableFuture<Void> linearize() {
@@ -309,7 +309,10 @@ public final class RaftReplica implements Replica {
         return parts.files.repairs();
     }
 
-    /** Passes the reports about damaged entries and the leadership since the start to the event log, which must not block. */
+    /**
+     * Passes all reports about damaged log entries and about leadership to {@code eventLog}, including those buffered since the
+     * start. {@code eventLog} must not block.
+     */
     public void reportFaultsTo(Consumer<String> eventLog) {
         parts.reports.sendTo(eventLog);
     }
@@ -381,7 +384,7 @@ public final class RaftReplica implements Replica {
         return false;
     }
 
-    /** Starts an election without waiting for the timeout, unless there has been one. */
+    /** Starts the first election of a new cluster without waiting for the election timeout. Does nothing if there has been an election. */
     public void startFirstElection() {
         parts.candidacy.startFirstElection();
     }

@@ -108,17 +108,18 @@ final class ReplicaFiles {
     }
 
     /**
-     * Restores the commit index from the durable mark: all entries up to it were committed before the node stopped.
-     * Ratis learns the commit index from a leader only. Without this step, a restarted cluster would elect a leader
-     * first and apply its log afterwards, while all clients wait.
+     * Restores the commit index from the durable mark, the stored log index up to which all entries were committed and fsynced
+     * before the node stopped. Ratis learns the commit index from a leader only. Without this step, a restarted cluster would
+     * elect a leader first and apply its log afterwards, while all clients wait.
      */
     void restoreCommitIndex(RaftLog log, long term) {
         log.updateCommitIndex(durableMark.index(), term, false);
     }
 
     /**
-     * Raises the durable mark to the entries that are fsynced and committed. Does nothing during the installation of a
-     * snapshot: Ratis counts the entries that it covers as flushed before the snapshot is durable.
+     * Raises the durable mark (the stored log index up to which entries are known to be safe) to the last entry that is both
+     * fsynced and committed. Does nothing during the installation of a snapshot, because Ratis counts the entries that the
+     * snapshot covers as flushed before the snapshot is durable.
      */
     void raiseMark(RaftLog log) throws IOException {
         long durable = Math.min(log.getFlushIndex(), log.getLastCommittedIndex());

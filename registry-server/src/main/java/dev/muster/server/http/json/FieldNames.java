@@ -23,7 +23,10 @@ import java.util.regex.Pattern;
 
 /** Translates the Protobuf field names in error messages of the registry to their JSON names. Thread-safe. */
 public final class FieldNames {
-    /** The field at the beginning of a message, such as {@code changes[0].register.instance.key.id}, or two of them. */
+    /**
+     * Matches the field path at the beginning of an error message, such as {@code changes[0].register.instance.key.id}, or two
+     * fields joined by "and".
+     */
     private static final Pattern PATH = Pattern.compile("[a-z][a-z0-9_\\[\\].]*(?: and [a-z_]+)?(?=: )");
 
     private static final Pattern PART = Pattern.compile("([a-z][a-z0-9_]*)(\\.?)");
@@ -44,7 +47,7 @@ public final class FieldNames {
 
     private FieldNames() {}
 
-    /** Returns the message with the names that the field has in JSON. */
+    /** Returns the error message with the field path at its beginning translated to JSON names. */
     public static String toJson(String message) {
         Matcher path = PATH.matcher(message);
         return path.lookingAt()

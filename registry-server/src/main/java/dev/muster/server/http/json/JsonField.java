@@ -91,8 +91,8 @@ record JsonField(List<FieldDescriptor> parents, FieldDescriptor field, String na
     }
 
     /**
-     * Whether each message of the registry contains the field. A header is a part of every response, and a key a part of every
-     * instance; other messages in a message can be absent.
+     * Whether the field appears in every JSON object of its type that the registry writes. A field of a nested message does so
+     * only if that message is always set, like the header of a response or the key of an instance.
      */
     boolean isAlwaysWritten() {
         return parents.stream()

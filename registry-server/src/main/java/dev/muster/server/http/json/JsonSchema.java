@@ -130,7 +130,7 @@ public final class JsonSchema {
     private static JsonObject integer(JsonField field) {
         JsonObject schema = type("integer");
         if (field.field().getType() == FieldDescriptor.Type.SINT64) {
-            // Only sint64 fields can be unknown, which is written as null.
+            // A sint64 field can have an unknown value, which is written as null. Other integer fields are never null.
             JsonArray types = new JsonArray();
             types.add("integer");
             types.add("null");

@@ -8,8 +8,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /**
- * Decides when a replica checks its leader and raises its durable mark: once for each heartbeat on an idle node, and every {@value
- * #SOON_MILLIS} ms while something is pending. Thread-safe; the check runs on the thread of the scheduler.
+ * Schedules the periodic check in which a replica checks its leader and stores the highest committed and fsynced log index (the
+ * durable mark). The check runs once per heartbeat interval on an idle node, and every {@value #SOON_MILLIS} ms while it reports
+ * pending work. Thread-safe; the check runs on the thread of the scheduler.
  */
 public final class CheckTimer {
 

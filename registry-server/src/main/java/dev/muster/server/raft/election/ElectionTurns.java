@@ -11,9 +11,9 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.function.CheckedSupplier;
 
 /**
- * Keeps two nodes that miss their leader at the same moment from splitting the votes. In Ratis each grants the other's
- * pre-vote, and both then wait a whole timeout for the silent third node. Here a node either stands or supports another
- * one, for a short time. Real votes are never affected. Thread-safe.
+ * Keeps two nodes that miss their leader at the same moment from splitting the votes. In Ratis each grants the other's pre-vote,
+ * and both then wait a whole timeout for the silent third node. With this class, a node either is a candidate itself or supports
+ * another candidate, for a short period called a turn. It restricts pre-votes, but never real votes. Thread-safe.
  */
 public final class ElectionTurns {
     /**
@@ -60,12 +60,16 @@ public final class ElectionTurns {
         }
         ownLog = lastEntry;
         standsUntil = nanos.getAsLong() + turn;
-        // The first election of a busy process can take several turns to raise the term.
+        // Refuse turns to other nodes for longer, because in a heavily loaded process the first election can take
+        // several turns to raise the term.
         deniesUntil = nanos.getAsLong() + 4 * turn;
         return true;
     }
 
-    /** Returns whether another node may stand without a pre-vote. This node then does not. */
+    /**
+     * Lets another node start an election without a pre-vote, unless this node has just started one. Returns whether it may. If
+     * so, this node does not become a candidate for a short time.
+     */
     synchronized boolean grantTurn() {
         if (lasts(deniesUntil)) {
             return false;
@@ -86,7 +90,11 @@ public final class ElectionTurns {
         }
     }
 
-    /** Lets Ratis answer a pre-vote, unless it is the turn of this node. The longer log wins, and then the lower id. */
+    /**
+     * Lets Ratis answer a pre-vote request, or throws if this node is a candidate itself and has precedence. A requester with a
+     * longer log always has precedence. Otherwise one with a lower id has it, as long as this node is itself only asking for
+     * pre-votes.
+     */
     public synchronized RequestVoteReplyProto answerPreVote(
             RequestVoteRequestProto request, CheckedSupplier<RequestVoteReplyProto, IOException> ratis)
             throws IOException {
@@ -105,8 +113,8 @@ public final class ElectionTurns {
     }
 
     /**
-     * Called when another follower asks for the last log entry of this node, because it may stand against the leader of
-     * this term.
+     * Records that another follower has asked for the last log entry of this node. That follower may be about to start an
+     * election to replace the leader of this term.
      */
     public void onLogComparison(long term) {
         comparedTerm = term;
@@ -114,8 +122,8 @@ public final class ElectionTurns {
     }
 
     /**
-     * Rejects entries of the former leader shortly after a log comparison. They would lengthen the log and make this
-     * node refuse its vote.
+     * Rejects entries from the old leader for a short time after another follower has compared its log with this node's. Further
+     * entries would make this node's log the longer one, so that it would refuse its vote to that follower.
      */
     public void beforeAppending(long leaderTerm) throws IOException {
         if (leaderTerm <= comparedTerm && lasts(keepsLogUntil)) {

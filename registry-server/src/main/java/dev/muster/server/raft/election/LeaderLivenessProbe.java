@@ -141,8 +141,8 @@ public final class LeaderLivenessProbe implements ReplicaListener, AutoCloseable
     }
 
     /**
-     * Connects to the leader and waits until the connection ends. Returns false if there was no connection, if this node
-     * closed it, or after a verdict on the silence of the leader.
+     * Connects to the leader and waits until the connection ends. Returns false if there was no connection, if this node closed
+     * it, or if a majority has meanwhile given up on the leader because it is silent.
      */
     private boolean awaitDisconnect(Leadership leader, InetSocketAddress address) throws InterruptedException {
         try (Socket socket = new Socket()) {
@@ -211,7 +211,8 @@ public final class LeaderLivenessProbe implements ReplicaListener, AutoCloseable
         int rank = rankAmong(logs);
         pause(leader, (long) rank * ELECTION_DELAY_MILLIS);
         BooleanSupplier isNeeded = () -> isCurrent(leader) && watch.isSilent();
-        // The followers ahead may only be slow, and two candidates would split the votes.
+        // Unless this node is first in line, ask the other followers before starting an election: those ahead of it may
+        // only be slow, and two candidates would split the votes.
         boolean hasTurn = rank == 0
                 || (isNeeded.getAsBoolean() && watch.claimTurn(verdict.rivals()).join());
         if (hasTurn && isNeeded.getAsBoolean()) {
@@ -249,8 +250,8 @@ public final class LeaderLivenessProbe implements ReplicaListener, AutoCloseable
     }
 
     /**
-     * Whether a majority could vote for this node; a follower with a longer log would not. A lost election would only
-     * depose a leader that may be alive.
+     * Whether a majority could vote for this node; a follower with a longer log would not. If not, this node should start no
+     * election, which would only depose a leader that may still be alive.
      */
     boolean canWin(Map<Peer, Integer> logs) {
         return 1 + logs.values().stream().filter(comparison -> comparison <= 0).count()

@@ -30,7 +30,10 @@ public record PeerViews(
         IntSupplier featureLevel)
         implements SilentLeader.Peers {
 
-    /** Answers the pings of the others from now on, and passes their complaints and notices to the listener. */
+    /**
+     * Starts to answer the pings of the other members. Passes their complaints about the leader's client port and their restart
+     * notices to the listener.
+     */
     public void serve(
             SilentLeader silence,
             Congestion congestion,

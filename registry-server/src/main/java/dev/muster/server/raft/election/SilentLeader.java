@@ -61,10 +61,10 @@ public final class SilentLeader {
         /** Whether each member sends frequent heartbeats when it leads. */
         boolean sendFrequentHeartbeats();
 
-        /** The received bytes of incomplete requests. */
+        /** The number of bytes that this node has received of Raft requests that have not arrived completely. */
         long partialBytes();
 
-        /** Completes with an empty value if the member does not answer in time. */
+        /** Asks the member what it observes of the leader and its links. Completes with an empty value if it does not answer in time. */
         CompletableFuture<Optional<PeerView>> view(Peer member, Duration timeout);
 
         /** Asks the member not to stand against the leader of this term. False only if it answers that an election has begun. */
@@ -77,7 +77,7 @@ public final class SilentLeader {
         STEPPED_DOWN("has stepped down"),
         TIMEOUT("was silent for the election timeout");
 
-        /** The predicate of a log message whose subject is the leader. */
+        /** The phrase that follows "the leader NAME" in a log message. */
         final String text;
 
         Reason(String text) {
@@ -125,7 +125,10 @@ public final class SilentLeader {
         return new Watch(leader, handshakes, Math.min(roundTrip.toNanos(), heartbeats.idle()));
     }
 
-    /** Examines each silence of one leader step by step. A pause of this process delays the steps, and skips none. */
+    /**
+     * Monitors one leader. Whenever a heartbeat is overdue, it examines the silence in a fixed sequence of steps. A pause of this
+     * process delays the steps, but skips none.
+     */
     final class Watch implements AutoCloseable {
         private final Leadership leader;
         private final Handshakes handshakes;
@@ -166,14 +169,15 @@ public final class SilentLeader {
                             (one, other) -> one.thenCombine(other, Boolean::logicalAnd));
         }
 
-        /** Takes one step. */
+        /** Performs the next step of examining an overdue heartbeat. Returns a result once a majority has given up on the leader. */
         Optional<Verdict> check() {
             if (steps > 0 && !isSilent()) {
                 hasReceivedBytes = false;
                 close();
             } else if (steps > 0 && peers.partialBytes() > partialBytes) {
-                // On a thin link, heartbeats and handshakes wait behind the packets of a long request.
-                // The first bytes alone may come from a leader whose pause has just ended.
+                // More bytes of an incomplete request have arrived. On a slow link, heartbeats and handshakes wait
+                // behind such a request. Report congestion only from the second time on, because the first bytes may
+                // come from a leader whose pause has just ended.
                 if (hasReceivedBytes) {
                     timeouts.congestion().onSlowRequest(contact.silenceNanos());
                 }
@@ -215,7 +219,8 @@ public final class SilentLeader {
             }
             for (Peer peer : others) {
                 CompletableFuture<?> last = questions.get(peer);
-                // The first question also discards a dead connection before an election needs it.
+                // Ask each member at least once, even without a reason to give up the leader: that request also
+                // discards a dead connection before an election needs it.
                 if (last == null
                         || (last.isDone() && (isLeader(peer) ? views.containsKey(peer) : reason.isPresent()))) {
                     questions.put(peer, peers.view(peer, timeouts.min()));
