@@ -14,13 +14,13 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Calls the {@link Demo} at the address that its view has, and counts the failed calls. Not thread-safe. */
+/** Calls the {@link Demo} at the address that a view of the registry currently lists, and counts the failed calls. Not thread-safe. */
 final class DemoCaller {
     private static final Pattern IDENTITY = Pattern.compile("version (\\S+), process (\\d+), heap (\\d+) MiB");
     private static final int CALL_TIMEOUT_MILLIS = 10_000;
     private static final long PAUSE_MILLIS = 20;
 
-    /** Only ends a step that hangs. */
+    /** The time after which {@link #callUntil} gives up. It is long, because it only has to end a step that hangs. */
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /** The process that answered. */
@@ -59,7 +59,10 @@ final class DemoCaller {
         return failures + " of " + calls + " calls failed";
     }
 
-    /** Each call has its own connection, because a deployment waits for the open ones. */
+    /**
+     * Calls the instance once; empty if the call fails. Each call has its own connection, because a deployment waits for open connections
+     * to close.
+     */
     private static Optional<Identity> call(ServiceInstance instance, String path) {
         Endpoint endpoint = instance.endpoint("http");
         try (Socket socket = new Socket(endpoint.host(), endpoint.port())) {

@@ -21,7 +21,10 @@ final class DemoSteps {
     private static final String SERVICE = "demo";
     private static final String HEALED = "memory_error_with_restart_after";
 
-    /** Without room for a heap dump, no analysis follows. */
+    /**
+     * How long to wait for the keeper's analysis of the heap dump. The wait is limited because no analysis follows if there was no room
+     * for the dump.
+     */
     private static final int ANALYSIS_SECONDS = 20;
 
     private final MusterClient client;

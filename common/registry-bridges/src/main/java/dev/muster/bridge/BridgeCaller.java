@@ -7,8 +7,8 @@ import io.grpc.MethodDescriptor;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The registry, as one client of a bridge may use it. The node implements it with its own services, so that permissions and
- * limits are the same as everywhere. Thread-safe; no method blocks. Futures complete on any thread.
+ * The access of one bridge client to the registry. The node implements this interface with its own services, so that the permissions and
+ * limits of the API also apply to bridges. Thread-safe; no method blocks. Futures complete on any thread.
  */
 public interface BridgeCaller {
     /**
@@ -41,13 +41,17 @@ public interface BridgeCaller {
     void authorize(Message request);
 
     /**
-     * Returns the newest state of this node, for checks before a call. The client must not see any of it.
+     * Returns the newest state of this node, for checks before a call. It is not filtered by the client's permissions, so none of it may
+     * be sent to the client.
      *
      * @throws RuntimeException with an error of the registry if this node has not caught up since its start
      */
     RegistryState state();
 
-    /** Returns the contact of this node with the majority. Needs no credentials, and never fails. */
+    /**
+     * Returns whether, and for how long, this node has been out of contact with a majority of the cluster. Needs no credentials, and
+     * never fails.
+     */
     QuorumContact contact();
 
     /** Completes with a state of this node that contains the revision. Fails if that takes too long. */

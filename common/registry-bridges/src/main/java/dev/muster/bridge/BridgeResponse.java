@@ -9,7 +9,7 @@ import java.util.Map;
  * The response of a bridge. Immutable.
  *
  * @param status the HTTP status code
- * @param headers in addition to those of every response
+ * @param headers the HTTP headers to send in addition to those that every response has
  */
 public record BridgeResponse(int status, String contentType, Body body, Map<String, String> headers) {
     public static final String JSON = "application/json";

@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wakes long-polling requests when the state changes. All of them share one future, so that a change costs the same however many there
- * are. Without requests there is nothing to do. Thread-safe.
+ * Wakes long-polling requests when the state changes. All waiting requests share one future, so that the cost of a change does not depend
+ * on their number. If no request waits, a change causes no work. Thread-safe.
  */
 public final class ChangeNotifier {
     /** Several changes within this time wake the requests only once. */

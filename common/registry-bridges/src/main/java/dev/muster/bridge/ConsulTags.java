@@ -27,7 +27,7 @@ public final class ConsulTags {
         return read(instance.getMetadataOrDefault(ENTRY, ""));
     }
 
-    /** Returns the tags in the value of the entry, without the white space around them and without empty ones. */
+    /** Parses the value of the metadata entry into tags. Trims each tag, and drops empty ones. */
     public static List<String> read(String value) {
         List<String> tags = new ArrayList<>();
         StringBuilder tag = new StringBuilder();
@@ -47,7 +47,7 @@ public final class ConsulTags {
         return List.copyOf(tags);
     }
 
-    /** Returns the value of the entry for these tags. */
+    /** Encodes the tags as the value of the metadata entry. */
     public static String write(List<String> tags) {
         StringJoiner value = new StringJoiner(",");
         for (String tag : tags) {

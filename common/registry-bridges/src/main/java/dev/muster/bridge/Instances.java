@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What all bridges show of an instance in the same way. Stateless. */
+/** The rules for presenting and updating an instance that all bridges share. Stateless. */
 public final class Instances {
     /** The name of the endpoint for clients that expect only one. */
     public static final String MAIN_ENDPOINT = "http";
@@ -33,8 +33,8 @@ public final class Instances {
     }
 
     /**
-     * Returns the metadata of an instance for clients whose registry has no zones, weights and versions: these are added, unless
-     * the instance has metadata with that name.
+     * Returns the metadata of an instance for clients of a registry that has no fields for zone, weight and version. Adds these three as
+     * metadata entries, unless the instance already has an entry with that name.
      */
     public static Map<String, String> metadata(Instance instance) {
         Map<String, String> metadata = new TreeMap<>(instance.getMetadataMap());
@@ -52,8 +52,9 @@ public final class Instances {
     }
 
     /**
-     * Returns a status update that is conditional on this revision of the instance. During maintenance, a new drain has to be flagged
-     * explicitly.
+     * Returns a request that sets the status of the instance, provided that the instance is still at the revision of this record. If the
+     * instance is to drain while it only appears as draining because of a maintenance, the request also sets the {@code drain} flag.
+     * Without the flag, the registry could take DRAINING for the status that the caller has read, and would not store it.
      */
     public static UpdateRequest.Builder update(InstanceRecord instance, Status status) {
         UpdateRequest.Builder update = UpdateRequest.newBuilder()

@@ -46,7 +46,7 @@ public final class Renderer implements Executor {
         }
     }
 
-    /** Creates a response. */
+    /** Queues the creation of a response for the thread of the renderer, and completes with that response. */
     public <T> CompletableFuture<T> render(Supplier<T> response) {
         return CompletableFuture.supplyAsync(response, this);
     }

@@ -13,9 +13,12 @@ import dev.muster.core.lease.Lease;
 import dev.muster.core.name.ServiceName;
 import java.util.Optional;
 
-/** The checkers in one state of the registry. One whose lease has expired does not count, even if it is still listed. Immutable. */
+/**
+ * The health checkers that are running in one state of the registry. A checker whose lease has expired does not count, even if it is
+ * still listed. Immutable.
+ */
 public final class RunningCheckers {
-    /** The services of each checker, by group. */
+    /** For each checker group, the patterns of the services that each of its checkers probes. */
     private final ListMultimap<String, ServicePatterns> groups = ArrayListMultimap.create();
 
     /** Finds the checkers. */

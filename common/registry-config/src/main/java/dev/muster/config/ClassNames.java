@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Finds the JVM class names in a text, so that they are not masked. A secret value that occurs in one is a coincidence,
- * and a gap in a known name would reveal the value. Immutable.
+ * Finds the JVM class names in a program's output, so that the masking of secrets leaves them unchanged. If a secret value occurs within
+ * a class name, that is a coincidence, and masking that part of a well-known name would reveal the value. Immutable.
  */
 final class ClassNames {
     /** Matches a stack frame, such as {@code Shop.pay(Shop.java:42)}. */
@@ -24,8 +24,8 @@ final class ClassNames {
             "(?<![\\w$.])((?:com|org|net|dev|javax?|jakarta|[a-z]{1,2})\\.(?:[a-z]\\w*+\\.){1,20}[A-Z][\\w$.]*+)");
 
     /**
-     * The values that may stay visible in a name other than a stack frame: a word or a package. Only a frame is
-     * unmistakable, because tokens contain dots, too.
+     * Matches the secret values that may stay unmasked in a class name outside a stack frame: a plain word or a package name. Other
+     * values stay unmasked only in a stack frame, because a token with dots can look like a class name, but not like a frame.
      */
     private static final Pattern WORD_OR_PACKAGE = Pattern.compile("[A-Za-z][a-z_.]*+");
 

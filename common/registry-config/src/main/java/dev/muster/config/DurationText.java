@@ -20,7 +20,10 @@ public final class DurationText {
 
     private static final BigInteger NANOS_PER_MILLI = BigInteger.valueOf(1_000_000);
 
-    /** The maximum length of a duration. The exact sum takes quadratic time, and a duration can come from the network. */
+    /**
+     * The maximum length of the text of a duration. It is limited because the exact sum of the parts takes quadratic time, and the text
+     * can come from the network.
+     */
     private static final int MAX_CHARS = 200;
 
     private DurationText() {}
@@ -35,8 +38,8 @@ public final class DurationText {
             return Optional.empty();
         }
         Matcher part = PART.matcher(text.toLowerCase(Locale.ROOT));
-        // The sum is nanos / divisor. Avoids BigDecimal, which JDK 25 initializes slowly: each command reads a
-        // duration.
+        // The sum is nanos / divisor. BigDecimal is avoided because JDK 25 initializes it slowly, and every command
+        // parses a duration.
         BigInteger nanos = BigInteger.ZERO;
         BigInteger divisor = BigInteger.ONE;
         do {

@@ -34,10 +34,7 @@ public record HostPort(String host, int port) {
         return new HostPort(host, port + offset);
     }
 
-    /**
-     * Whether only this machine can reach the address. False for all host names except localhost, which are not
-     * resolved.
-     */
+    /** Whether only this machine can reach the address. Host names are not resolved, so this is false for all names except localhost. */
     public boolean isLoopback() {
         return isLoopback(host);
     }

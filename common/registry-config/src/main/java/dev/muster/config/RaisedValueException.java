@@ -2,8 +2,8 @@
 package dev.muster.config;
 
 /**
- * A value is below its limit, but releases up to 0.3.0 accepted it. Readers of settings and manifests warn, and use the limit. The
- * message describes the expected value.
+ * Signals a value that is below its minimum, but that releases up to 0.3.0 accepted. Readers of settings and manifests do not reject such
+ * a value: they warn, and use the minimum instead. The message describes the expected value.
  */
 public final class RaisedValueException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
@@ -15,7 +15,7 @@ public final class RaisedValueException extends IllegalArgumentException {
         this.limit = limit;
     }
 
-    /** The text to parse instead. */
+    /** The minimum as text, which the caller parses in place of the user's value. */
     public String limit() {
         return limit;
     }

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The rule for files with a token or a private key: only the owner may write, and only the owner and the group may read. The group
- * is how Kubernetes lets a program read a secret that belongs to root. Immutable.
+ * The permissions of a file with a token or a private key, and the rule for them: only the owner may write, and only the owner and the
+ * group may read. The group may read because Kubernetes uses it to let a program read a secret that belongs to root. Immutable.
  *
  * @param permissions those of the file itself, after following all symbolic links
  * @param onReadOnlyMount whether the program cannot change the mode, as with the secrets of a container

@@ -10,8 +10,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Masks the values of secret variables in the output of a program. Values that are too short or too common to be
- * secrets stay, because masking them would make any text unreadable. So do parts of {@link ClassNames}. Immutable.
+ * Masks the values of secret variables in the output of a program. Values that are too short or too common to be secrets stay, because
+ * masking them would make any text unreadable. A value that occurs as a part of a Java class name also stays; see {@link ClassNames}.
+ * Immutable.
  */
 public final class SecretMasker {
     private static final String MASK = "<hidden>";

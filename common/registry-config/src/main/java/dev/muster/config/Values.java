@@ -65,7 +65,8 @@ public final class Values {
 
     /**
      * Returns a parser for a number of bytes, with or without a unit, within the bounds, both inclusive. It throws a
-     * {@link RaisedValueException} if the number is below the limit by less than its unit, as in {@code 0GiB}.
+     * {@link RaisedValueException} if the size is below {@code min} by less than one of the unit in which it is written, as in
+     * {@code 0GiB}.
      */
     public static Function<String, Long> size(long min, long max) {
         return text -> {

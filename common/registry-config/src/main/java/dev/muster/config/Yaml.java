@@ -27,8 +27,9 @@ import org.snakeyaml.engine.v2.schema.CoreSchema;
  * at or behind the tab. This class replaces that tab by a space and parses again. A tab that indents a block stays an error, because
  * its width is undefined. Stateless.
  *
- * <p>Guessing the width could start a node with other settings than the file seems to have. The parser's own messages
- * are not enough, because they can name the line after the error.
+ * <p>Guessing the width of such a tab could start a node with other settings than the file seems to have.
+ *
+ * <p>This class words its own error messages. Those of the parser are not enough, because they can name the line after the error.
  */
 public final class Yaml {
     /** Maximum number of tabs that are replaced, because each costs one more parse. */

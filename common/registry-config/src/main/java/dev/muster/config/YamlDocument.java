@@ -38,7 +38,7 @@ public final class YamlDocument {
     private final boolean hasOneKeyPerLine;
 
     /**
-     * A scalar of a value, with its comment.
+     * A scalar value or list item, with the comment that follows it.
      *
      * @param comment the first word of the comment in its line; empty if there is none
      */
@@ -122,7 +122,7 @@ public final class YamlDocument {
         return scalars(name).map(ScalarNode::getValue).toList();
     }
 
-    /** Like {@link #values}, with their comments. */
+    /** Returns the items of a list, or the only value, each with the first word of its comment. */
     public List<Word> words(String name) {
         return scalars(name)
                 .map(scalar -> new Word(scalar.getValue(), commentAfter(scalar)))
@@ -153,9 +153,8 @@ public final class YamlDocument {
     }
 
     /**
-     * Returns the document with a top-level entry replaced by these lines, which are appended if there is no such
-     * entry. Where the notation does not allow that, as in JSON or with a reference to the entry, all other entries are
-     * written anew, without comments.
+     * Returns the document with a top-level entry replaced by these lines, which are appended if there is no such entry. If the text
+     * cannot be edited in place, as in JSON or when an alias refers to the entry, all other entries are written anew, without comments.
      *
      * @param lines end with a line feed; none to remove the entry
      * @throws UnreadableFileException if they are not YAML

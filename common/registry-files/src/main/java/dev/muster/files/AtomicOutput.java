@@ -12,8 +12,8 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 
 /**
- * Data that reaches its target only when it is complete. Closing a draft without a {@link #commit} leaves the target
- * unchanged. Not thread-safe.
+ * An output whose data reaches its target only when it is complete. The data is collected in a draft, and closing the draft without a
+ * {@link #commit} leaves the target unchanged. Not thread-safe.
  *
  * <p>A regular file is replaced atomically. A symbolic link is kept, and its target is replaced. Pipes, devices and
  * standard output receive the data as a stream, and are never replaced.

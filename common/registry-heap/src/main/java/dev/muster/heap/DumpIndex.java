@@ -113,7 +113,10 @@ final class DumpIndex implements HprofReader.Visitor {
         return roots;
     }
 
-    /** Returns the other roots: local variables, those of callers first, and then the references of the JVM. */
+    /**
+     * Returns the GC roots other than threads and static fields: first the local variables, with those of a calling method before those
+     * of the method it calls, and then the JVM's own references.
+     */
     List<Root> otherRoots() {
         List<Root> roots = new ArrayList<>();
         locals.forEach(local -> roots.add(new Root("local variable" + inMethod(local.position()), local.id())));

@@ -11,8 +11,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The objects that are reached through the same fields and classes. Holders form a tree, whose top is the whole heap. The tables and nodes
- * of a collection count as that collection, so paths look like the source code. Not thread-safe.
+ * A node in the tree that shows what retains the heap: the group of objects that are reached from a GC root through the same sequence of
+ * fields and classes. The top of the tree is the whole heap. The internal tables and nodes of a collection are counted as that
+ * collection, so paths look like the source code. Not thread-safe.
  */
 public final class Holder {
     static final String NO_STRONG_PATH = "no strong path (soft or weak references, garbage, data of the JVM)";
@@ -63,7 +64,7 @@ public final class Holder {
         return objects;
     }
 
-    /** The size of the objects, and of all below them. */
+    /** The size of the objects of this holder, including those of all holders below it. */
     public long bytes() {
         return bytes;
     }
@@ -77,7 +78,10 @@ public final class Holder {
                 .toList();
     }
 
-    /** The largest holder directly below this one, if it has at least this size. Garbage is no holder. */
+    /**
+     * The largest holder directly below this one, if it has at least this size. Skips the group of objects that no strong reference
+     * reaches.
+     */
     Optional<Holder> largestChild(long minBytes) {
         return children.values().stream()
                 .filter(child -> child.bytes >= minBytes && !child.reference().equals(NO_STRONG_PATH))

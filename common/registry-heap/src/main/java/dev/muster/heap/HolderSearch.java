@@ -66,7 +66,8 @@ public final class HolderSearch {
             reach(heap, root.label(), graph.find(root.id()));
             followReferences();
         }
-        // A thread keeps a value even if nothing refers to its ThreadLocal.
+        // Assign the remaining ThreadLocal values to their threads: a thread keeps a value alive even if nothing refers
+        // to its ThreadLocal.
         for (int i = 0; i < tail; i++) {
             if (isThreadLocalEntry(queue[i])) {
                 reach(holders[i], "value", graph.target(queue[i], "value"));

@@ -10,8 +10,8 @@ import java.util.stream.IntStream;
 /**
  * The path to the largest part of a heap, and the field on it that most likely leaks. Immutable.
  *
- * <p>The path follows the largest holder at each step, down to 10% of the heap. The suspect is the last field outside
- * the JDK above the step from which there are ten objects or more.
+ * <p>The path follows the largest holder at each step, as long as that retains at least 10% of the heap. The suspect is the last field of
+ * a class outside the JDK before the point from which every step has ten objects or more.
  *
  * @param steps from a root downwards
  * @param suspect the index of the step with that field
@@ -20,7 +20,10 @@ public record LeakPath(List<Holder> steps, int suspect) {
     /** The minimum share of the heap, in percent, for a holder on the path. A smaller one explains no leak. */
     public static final int MIN_PERCENT = 10;
 
-    /** From this number on, the objects are the contents of a collection and no longer the structure of the program. */
+    /**
+     * The object count from which a step of the path is taken for the contents of a collection, and no longer for the structure of the
+     * program.
+     */
     private static final int MANY = 10;
 
     private static final String STATIC = "static ";
@@ -39,8 +42,8 @@ public record LeakPath(List<Holder> steps, int suspect) {
     }
 
     /**
-     * Returns the index of the suspect: the last field of the program above the steps with {@link #MANY} objects;
-     * otherwise the first one below them, or else the root.
+     * Returns the index of the step that most likely leaks. That is the last field of a class outside the JDK before the point from which
+     * every step has at least {@link #MANY} objects. If there is none, it is the first such field after that point, or else the root.
      */
     private static int suspectAmong(List<Holder> steps) {
         int lastFew = IntStream.range(0, steps.size())

@@ -73,7 +73,7 @@ final class ObjectGraph {
         return ids.length;
     }
 
-    /** The number of an object; negative for null and for a class. */
+    /** Returns the number in this graph of the object with this id from the dump; negative for null and for a class. */
     int find(long id) {
         return id == 0 ? -1 : Arrays.binarySearch(ids, id);
     }
@@ -86,7 +86,7 @@ final class ObjectGraph {
         return sizes[object];
     }
 
-    /** The target of a field; negative if there is none. */
+    /** Returns the number of the object to which this field of {@code object} refers; negative if there is none. */
     int target(int object, String field) {
         List<Layout.Slot> slots = layouts[object].references();
         for (int i = 0; i < slots.size(); i++) {

@@ -56,7 +56,7 @@ public final class ListenerTable {
         return ports.stream().collect(Collectors.toMap(port -> port, port -> new ListenerTable(lines, port)));
     }
 
-    /** Returns the ports of those of these sockets that listen, in ascending order. Their names are those of {@link #socketsAt}. */
+    /** Returns the ports on which any of these sockets listens, in ascending order. Each socket is given as {@code socket:[INODE]}. */
     static List<Integer> portsOf(Set<String> sockets) throws IOException {
         return listeningLines().stream()
                 .map(line -> line.strip().split("\\s+"))

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 /**
  * The processes of this host that get the connections to an address. Empty on other systems than Linux. Immutable.
  *
- * @param visible those that the user may inspect
- * @param hasHidden whether a socket has no visible holder, and so is that of another user
+ * @param visible the listening processes that the current user may inspect
+ * @param hasHidden whether a listening socket belongs to none of these processes, and therefore to a process of another user
  */
 public record ListeningProcesses(List<ProcessHandle> visible, boolean hasHidden) {
     private static final Path PROC = Path.of("/proc");

@@ -56,7 +56,7 @@ public final class PortProbe {
         }
     }
 
-    /** Tries all addresses of the host. It is silent only if all of them are. */
+    /** Probes the port at all addresses of the host. The result is {@code SILENT} only if it is for every address. */
     public Result probe(HostPort port) {
         try {
             return Arrays.stream(resolver.resolve(port.host()))

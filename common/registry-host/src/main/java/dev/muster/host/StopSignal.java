@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * {@link #await}, cleans up and returns its own exit code. The signal ends all other commands immediately. Thread-safe.
  */
 public final class StopSignal {
-    /** Stands for no timeout. It is about 100 years, which still fits into a {@code long} of nanoseconds. */
+    /** A timeout that in effect never expires. It is about 100 years, which still fits into a {@code long} of nanoseconds. */
     public static final Duration UNLIMITED = Duration.ofDays(36_500);
 
     private static final int FAILED = 1;

@@ -9,8 +9,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An LRU cache with bounded memory. Clients select the keys, so an entry is charged for its key, too, and even if its
- * value is empty. Each user of the cache has its own key class. Thread-safe.
+ * An LRU cache with bounded memory. Clients determine the keys, so the size of a key counts towards the bound, even if the value is
+ * empty. Each component that uses the cache has its own key class. Thread-safe.
  */
 public final class BoundedCache {
     /** Estimated heap bytes per entry: the objects of this class, and the fixed parts of its key and its value. */

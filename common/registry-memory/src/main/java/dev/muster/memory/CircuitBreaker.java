@@ -10,21 +10,21 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The last line of defence against memory that the estimates of the {@link MemoryBudget} miss. It opens when the live
- * heap or the direct memory nears its limit. While it is open, the budget refuses large demands, and the largest
- * waiting calls are evicted. One thread calls {@link #check}; the other methods are thread-safe.
+ * Protects the node from running out of memory when the estimates of the {@link MemoryBudget} are too low. The breaker opens when the
+ * live heap or the direct memory nears its limit. While it is open, the budget refuses large reservations, and the largest waiting calls
+ * are evicted. One thread calls {@link #check}; the other methods are thread-safe.
  *
- * <p>A young collection leaves old garbage behind, and an idle JVM does not collect at all. So the breaker asks for a
- * full collection before it opens, and to learn when it can close. These stop the node, so they are rationed. If none
- * is due, the breaker trusts the measurement that it has.
+ * <p>A young collection leaves old garbage behind, and an idle JVM does not collect at all. So the breaker asks for a full collection
+ * before it opens, and to learn when it can close. Full collections pause the node, so their rate is limited. Until the next one is
+ * allowed, the breaker relies on the current measurement.
  *
- * <p>The thresholds depend on the size of the heap. Up to 200 MiB, the breaker opens at 80 %, is critical at 90 %, and
- * closes below 75 %. With 256 MiB, these levels are 216, 236 and 206 MiB. From 400 MiB on, they are 90 %, 95 % and 87.5
- * %. Only the heap can be critical; the node then admits only 1 MB of further connections, watches and waiters.
+ * <p>The thresholds depend on the size of the heap. Up to 200 MiB, the breaker opens at 80 %, is critical at 90 %, and closes below 75 %.
+ * With 256 MiB, these levels are 216, 236 and 206 MiB. From 400 MiB on, they are 90 %, 95 % and 87.5 %. Only the heap, not the direct
+ * memory, can be critical; the node then admits only 1 MB of further connections, watches and waiters.
  *
- * <p>The breaker stays closed if the full collection brings the heap below the level at which it closes. Between two
- * collections, garbage alone can open it for some seconds. While it is open, the overview of the fleet is dropped, a
- * session with many requests is slowed down, and a watch with a long list waits.
+ * <p>The breaker stays closed if the full collection brings the heap below the level at which it closes. Between two collections, garbage
+ * alone can open it for some seconds. While it is open, the cached overview of all hosts and services is dropped, a session with many
+ * requests is slowed down, and a watch with a long list waits.
  */
 public final class CircuitBreaker {
     static final Duration MIN_OPEN = Duration.ofSeconds(1);
@@ -61,7 +61,10 @@ public final class CircuitBreaker {
         this.nextCollection = nanos.getAsLong();
     }
 
-    /** Measures and reacts. Should run after each garbage collection, and several times a second. */
+    /**
+     * Measures the heap and the direct memory, opens or closes the breaker, and sheds load if necessary. Should run after each garbage
+     * collection, and several times a second.
+     */
     public void check() {
         Level heap = new Level(meter.heap());
         boolean collects = needsCollection(heap);
@@ -77,7 +80,8 @@ public final class CircuitBreaker {
             if (!isOpen()) {
                 open(lacksHeap ? "its heap was " + heap.describe() : "its direct memory was " + direct.describe());
             }
-            // The heap shows the effect of an eviction only after a collection.
+            // The heap shows the effect of an eviction only after a collection. So evict again only after a full
+            // collection, or if the heap has kept growing.
             if (lacksHeap && (collects || heap.used() > heapAtEviction + heap.headroom() / 4)) {
                 heapAtEviction = heap.used();
                 budget.shed(heap.excess());
@@ -147,7 +151,10 @@ public final class CircuitBreaker {
                         + " requests and reads, and ends the largest waiting calls; if this recurs, raise MUSTER_HEAP");
     }
 
-    /** Compares a measurement with the thresholds. G1 plans to leave a tenth of the heap free. */
+    /**
+     * Compares a measurement with the thresholds. The required headroom is at least a tenth of the limit, because the G1 collector plans
+     * to leave that much of the heap free.
+     */
     private record Level(Usage usage) {
         long used() {
             return usage.usedBytes();

@@ -4,8 +4,9 @@ package dev.muster.memory;
 import java.util.function.LongSupplier;
 
 /**
- * The memory for data that a node derives from its whole state and can compute again. The data gets what the state and
- * the clients leave, and never keeps a client out. Its one owner counts it while it grows. Thread-safe.
+ * Accounts for the memory of data that a node derives from its whole state and can compute again. That data may use only what the state
+ * and the clients leave free, and never causes a client to be refused. A single component owns the data, and reports its size while it
+ * grows. Thread-safe.
  */
 public final class DerivedData {
     private final LongSupplier room;
@@ -33,7 +34,7 @@ public final class DerivedData {
         return true;
     }
 
-    /** Sets the size of what remains after a computation. */
+    /** Records the size of the data that is retained after a computation, without checking for room. */
     public void keep(long totalBytes) {
         bytes = totalBytes;
     }

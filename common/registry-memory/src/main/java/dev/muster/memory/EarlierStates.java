@@ -11,12 +11,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Bounds what readers hold in the heap beside the present state: earlier states, which slow readers keep or reads of the past compute,
- * and the events of explanations. States share what has not changed, so a slow reader holds only what was replaced between its start and
- * that of the next reader.
+ * Limits the heap that reads hold in addition to the current state of the registry: earlier states, which slow readers keep alive or
+ * reads of the past compute, and the events that explanations collect. States share their unchanged parts, so a slow reader is charged
+ * only for what was replaced between its own start and the start of the next reader.
  *
- * <p>All readers together may hold one full state and a margin. A reader that asks for more is refused. If changes of the registry
- * exceed the bound, the oldest reader is ended. Only the circuit breaker does either to a single reader. Thread-safe.
+ * <p>All readers together may hold one full state and a margin. A reader that asks for more is refused. If changes of the registry push
+ * the total over this limit, the oldest reader is aborted. A reader that is the only one is refused or aborted only by the circuit
+ * breaker. Thread-safe.
  */
 public final class EarlierStates {
     private static final Logger LOG = LoggerFactory.getLogger(EarlierStates.class);
@@ -37,7 +38,8 @@ public final class EarlierStates {
     private boolean refusesLarge;
 
     /**
-     * Creates the bound. A state that is larger than {@code fullStateBytes} raises it while a reader holds that state.
+     * Creates a limit of {@code fullStateBytes} plus {@code marginBytes}. While a reader holds a state that is larger than
+     * {@code fullStateBytes}, the size of that state is used instead.
      */
     EarlierStates(long fullStateBytes, long marginBytes, LongSupplier stateBytes, Runnable onRefusal) {
         this.fullStateBytes = fullStateBytes;
@@ -62,12 +64,12 @@ public final class EarlierStates {
         end(removeExcess(bytes));
     }
 
-    /** Sets whether readers are refused that need much memory of their own. */
+    /** Sets whether to refuse readers that ask for a large amount of memory in addition to the state that they read. */
     synchronized void refuseLarge(boolean refuses) {
         refusesLarge = refuses;
     }
 
-    /** Ends each reader that holds more than the margin. A backup of a quiet registry holds less, and goes on. */
+    /** Aborts each reader that holds more than {@code marginBytes}. A backup of a registry with few changes holds less, and continues. */
     void endLarge() {
         end(removeLarge());
     }

@@ -11,15 +11,16 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * The calls that hold memory while they wait, each with a task that evicts the call. An eviction closes a stream or a
- * connection, and changes nothing in the registry. The sizes only rank the calls, and count in no budget. Thread-safe.
+ * The calls that hold memory while they wait, each with a task that evicts the call. An eviction closes a stream or a connection, and
+ * changes nothing in the registry. The recorded sizes only decide which calls are evicted first, and are not charged to any budget.
+ * Thread-safe.
  *
  * <p>Entries with the same task belong to one call. A task runs on any thread, without a lock of this class, and must
  * neither block nor throw.
  *
- * <p>A caller is overdue if it has not taken a gRPC message for 30 s, or if its request of more than a few KB has
- * waited that long. Of a connection from a follower, only that call is closed. The log names five evicted callers a
- * minute. A stream whose client does not read gives its requests back when its session ends.
+ * <p>A call is overdue if its client has not read a gRPC message for 30 s, or if its request of more than a few KB has waited that long.
+ * If a follower has forwarded the call, only that call is closed, and not the follower's connection. The log names up to five evicted
+ * callers a minute. If the client of a stream does not read, the memory of its requests is released when its session ends.
  */
 public final class EvictableCalls {
     /**
@@ -48,7 +49,9 @@ public final class EvictableCalls {
         return addTo(withTimeout, bytes, evict);
     }
 
-    /** Records memory whose owner limits the time itself. Only the circuit breaker evicts such a call. */
+    /**
+     * Records memory of a call that has its own timeout, and so never becomes overdue here. Only the circuit breaker evicts such a call.
+     */
     public MemoryBudget.Share addWithoutTimeout(long bytes, Runnable evict) {
         return addTo(withoutTimeout, bytes, evict);
     }

@@ -13,19 +13,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory that a node has for clients, requests, answers and caches: the part of the heap that its state leaves. It
- * counts estimates, and buffers outside of the heap, too. Each refusal evicts the {@link EvictableCalls} that are overdue.
- * Thread-safe.
+ * The memory that a node has for clients, requests, answers and caches: the part of the heap that its state leaves. It counts estimated
+ * sizes, including those of buffers outside of the heap. Each refusal evicts the {@link EvictableCalls} that are overdue. Thread-safe.
  *
- * <p>Clients have their own part, so that large requests and answers keep nobody from connecting or renewing. Answers
- * get what the others leave. One answer at a time may exceed that, so a single caller gets an answer of any size.
+ * <p>A part of the budget is set aside for connections and short calls, so that large requests and answers keep nobody from connecting or
+ * renewing. Answers get what the other uses leave. One answer at a time may exceed that, so a single caller gets an answer of any size.
  *
  * <p>The port of {@code http.monitoring} has its own budget of 12 MB. A node that admits no further client also refuses
  * new connections of the other nodes to its client port, so they cannot forward further calls to it. Replication has
  * its own port, and goes on.
  */
 public final class MemoryBudget {
-    /** After this time a call that holds a request or an unread answer is evicted, if another demand is refused. */
+    /**
+     * The time after which a call that holds a request or an unread answer is overdue. Overdue calls are evicted when the budget has to
+     * refuse memory to another call.
+     */
     public static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
     /** Answers up to this size have a reserve, so that a few large ones do not stop them. */
@@ -39,12 +41,15 @@ public final class MemoryBudget {
 
     private static final int SHORT_CALL_BYTES = 4 * 1024;
 
-    /** What new clients and small requests get at the critical level, so that operators and monitoring can connect. */
+    /**
+     * The memory that new clients and small requests still get while the heap is critically full, so that operators and monitoring can
+     * connect.
+     */
     private static final int CRITICAL_RESERVE_BYTES = 1 << 20;
 
     private static final int RETRY_AFTER_MILLIS = 1_000;
 
-    /** Memory that is in use. Thread-safe. */
+    /** A reservation of memory from the budget, which lasts until it is closed. Thread-safe. */
     public interface Share extends AutoCloseable {
         /** No memory. */
         Share NONE = () -> {};
@@ -96,8 +101,9 @@ public final class MemoryBudget {
     }
 
     /**
-     * The size of the budget. A quarter of the heap remains for the log and the garbage collector. The state counts one
-     * and a half times, because the node derives data from it.
+     * The size of the budget in bytes: three quarters of the heap, less one and a half times the size of the state, and at least a
+     * sixteenth of the heap. The last quarter remains for the Raft log and the garbage collector. The state counts one and a half times,
+     * because the node derives data from it.
      */
     public long capacity() {
         return Math.max(heapBytes / 16, heapBytes / 4 * 3 - stateBytes.getAsLong() / 2 * 3);
@@ -135,7 +141,7 @@ public final class MemoryBudget {
         return pressure == Pressure.NONE ? capacity() / 8 : 2L * SMALL_ANSWER_BYTES;
     }
 
-    /** The bound for the overview of the fleet. */
+    /** The memory account for data that is derived from the whole state: the overview of all hosts and services. */
     public DerivedData derived() {
         return derived;
     }
@@ -177,14 +183,17 @@ public final class MemoryBudget {
     }
 
     /**
-     * Takes memory for a short call or a renewal. These go on when no further client is admitted. Returns null if there
-     * is no room.
+     * Takes memory for a short call or a renewal. Their limit is higher than that for new clients, so they still succeed when no further
+     * client is admitted. Returns null if there is no room.
      */
     public @Nullable Share forCall(long bytes) {
         return take(Use.CLIENTS, clientBytes, bytes, capacity() - requestBytes.get());
     }
 
-    /** Takes memory for a request whose owner limits the time itself. Returns null if there is no room. */
+    /**
+     * Takes memory for a request, without adding it to the {@link EvictableCalls}. The caller has to limit how long it holds the memory.
+     * Returns null if there is no room.
+     */
     public @Nullable Share forRequest(long bytes) {
         return bytes <= SHORT_CALL_BYTES ? forCall(bytes) : take(Use.REQUESTS, requestBytes, bytes, requestRoom(bytes));
     }
@@ -208,8 +217,8 @@ public final class MemoryBudget {
     }
 
     /**
-     * Returns the limit for the total of all requests that applies to a request of this size. Large requests get at
-     * most half of the budget. They leave room for small ones, and those for connections.
+     * Returns how many bytes all requests together may use if a request of this size is to be admitted. Large requests get at most half
+     * of the budget. They leave room for small requests, and small requests leave room for connections.
      */
     private long requestRoom(long bytes) {
         long sixteenth = capacity() / 16;
@@ -221,7 +230,10 @@ public final class MemoryBudget {
         return pressure == Pressure.NONE ? Math.min(8 * sixteenth, Math.max(sixteenth, free)) : 0;
     }
 
-    /** Whether the room for requests runs short. A client that can be slowed down should be, before any is refused. */
+    /**
+     * Whether the memory for requests is running low. Callers should then slow down the clients that allow it, before any request has to
+     * be refused.
+     */
     public boolean isTight() {
         long requests = requestBytes.get();
         return pressure != Pressure.NONE
@@ -239,7 +251,10 @@ public final class MemoryBudget {
         return () -> used.addAndGet(-held.getAndSet(0));
     }
 
-    /** Takes memory for an answer whose owner limits the time itself. Returns null if there is no room. */
+    /**
+     * Takes memory for an answer, without adding it to the {@link EvictableCalls}. The caller has to limit how long it holds the memory.
+     * Returns null if there is no room.
+     */
     public @Nullable Share forAnswer(long bytes) {
         Answer answer = new Answer(bytes);
         if (add(answer, false)) {
@@ -298,7 +313,7 @@ public final class MemoryBudget {
         holders.evictOverdue();
     }
 
-    /** A sentence for the status of the node, if it has refused a demand within the last minute. */
+    /** A sentence for the status of the node, if it has refused or delayed a call for lack of memory within the last minute. */
     public Optional<String> warning() {
         return shortages.hasRefusedLately()
                 ? Optional.of("it has refused or delayed calls for lack of memory within the last minute: " + describe()
@@ -320,8 +335,8 @@ public final class MemoryBudget {
     }
 
     /**
-     * Sets the pressure, and empties the cache on each change. That includes the end of the pressure, because entries
-     * remember that a list was too long for the cache.
+     * Sets the memory pressure that the circuit breaker has measured, and empties the cache whenever it changes. The cache is also
+     * emptied when the pressure ends, because entries from that time may mark a list as too long for the reduced cache.
      */
     void setPressure(Pressure measured) {
         if (pressure != measured) {
@@ -342,7 +357,7 @@ public final class MemoryBudget {
         holders.evictLargest(bytes);
     }
 
-    /** Returns the error for a demand that has found no room. {@code what} names it, such as "a further watch". */
+    /** Returns the error for a reservation that was refused. {@code what} names the purpose of the memory, such as "a further watch". */
     public Error refusal(String what) {
         String why = pressure == Pressure.NONE
                 ? "its budget of " + capacity() + " bytes for clients and answers is used up"

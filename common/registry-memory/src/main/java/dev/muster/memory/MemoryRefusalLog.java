@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts and logs the demands that have found no memory. A refused connection gets no error, and Netty reports a failed
- * allocation only to the call that it fails, so the log has to tell. Each kind of message is throttled. Thread-safe.
+ * Counts and logs refused memory reservations and failed buffer allocations. The log is the only place where an operator sees them: a
+ * refused connection gets no error, and Netty reports a failed allocation only to the affected call. Each kind of message is throttled.
+ * Thread-safe.
  */
 public final class MemoryRefusalLog {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryRefusalLog.class);
@@ -90,7 +91,7 @@ public final class MemoryRefusalLog {
         }
     }
 
-    /** The number of demands that were refused or had to wait. */
+    /** The number of memory reservations for this use that were refused or had to wait. */
     public synchronized long refusals(Use use) {
         return refusals.getOrDefault(use, 0L);
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.memory;
 
-/** What the {@link CircuitBreaker} has measured. It overrides the estimates of the {@link MemoryBudget}. */
+/** The memory pressure that the {@link CircuitBreaker} has measured. It overrides the estimates of the {@link MemoryBudget}. */
 enum Pressure {
     NONE,
     /** Caches, large requests and large answers get no memory. */

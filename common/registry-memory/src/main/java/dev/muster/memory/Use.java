@@ -7,7 +7,7 @@ import java.util.Locale;
 public enum Use {
     /** Connections, streams, watches, waiters and short calls. */
     CLIENTS,
-    /** Requests that are not short, until they are answered. */
+    /** Requests that are too large to count as short calls, until they are answered. */
     REQUESTS,
     /** Answers that a client has not taken, and the buffers of connections. */
     ANSWERS,

@@ -54,7 +54,7 @@ public interface Elements {
         return size;
     }
 
-    /** See {@link #of(List)}. */
+    /** A list of instances, which are written in their stored encoding. */
     record Instances(List<InstanceRecord> instances, int size, long heldBytes) implements Elements {
         @Override
         public int count() {
@@ -73,7 +73,7 @@ public interface Elements {
     }
 
     /**
-     * See {@link #of(List, long)}. The size is computed lazily, because only gRPC needs it and computing it creates
+     * A list of messages that are created on demand. The size is computed lazily, because only gRPC needs it and computing it creates
      * every element.
      */
     record Messages(List<? extends Message> messages, Supplier<Integer> sizeOnDemand, long heldBytes)

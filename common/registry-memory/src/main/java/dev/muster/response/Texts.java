@@ -11,8 +11,9 @@ public final class Texts {
     private Texts() {}
 
     /**
-     * Returns the parts of a list with separators. An empty element gets no separator and so adds nothing to the text.
-     * Unlike a filter, this lets the reader pause during a long search without a match.
+     * Returns the parts of a list with separators. An empty element gets no separator and so adds nothing to the text. Callers can
+     * therefore map unwanted elements to empty strings instead of filtering them out, which lets the consumer pause during a long run of
+     * unwanted elements.
      */
     public static Iterable<String> list(String start, Iterable<String> elements, String separator, String end) {
         return enclosed(start, () -> separated(elements.iterator(), separator), end);

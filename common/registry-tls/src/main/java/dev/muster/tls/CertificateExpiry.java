@@ -61,7 +61,7 @@ public final class CertificateExpiry {
         }
     }
 
-    /** Returns when the first of the certificates expires. */
+    /** Returns the earliest expiry time among the certificates. */
     public static Instant first(List<X509Certificate> chain) {
         return Collections.min(chain.stream()
                 .map(certificate -> certificate.getNotAfter().toInstant())

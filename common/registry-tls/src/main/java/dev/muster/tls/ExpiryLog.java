@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Logs once a day that the certificate of this program expires soon, and that it has expired. Not thread-safe. */
+/**
+ * Logs a warning once a day if the certificate of this program expires soon or has expired. The first warning after the expiry is not
+ * delayed. Not thread-safe.
+ */
 final class ExpiryLog {
     private static final Duration INTERVAL = Duration.ofDays(1);
 

@@ -113,8 +113,8 @@ final class ConnectedInstances {
         private final LoadBalancer policy = instancePolicy().newLoadBalancer(this);
 
         /**
-         * Returns whether to keep the current connection. After a new process has registered, it is replaced unless it is ready,
-         * because gRPC's reconnect backoff grows to two minutes.
+         * Returns whether to keep the current connection. If a new process has registered at the address and the connection is not ready,
+         * the connection is replaced, because gRPC's reconnect backoff grows to two minutes.
          */
         boolean continuesWith(long newestIncarnation) {
             return state == ConnectivityState.READY || newestIncarnation <= incarnation;

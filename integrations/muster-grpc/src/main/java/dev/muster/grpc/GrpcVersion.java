@@ -19,7 +19,10 @@ final class GrpcVersion {
 
     private GrpcVersion() {}
 
-    /** Returns whether the policy {@code round_robin} ends the channel if it gets a group of several addresses. */
+    /**
+     * Returns whether this version of gRPC has the bug that makes the policy {@code round_robin} shut the channel down when it gets an
+     * address group with several addresses.
+     */
     static boolean failsWithGroups() {
         return VERSION.equals("1.60.0");
     }

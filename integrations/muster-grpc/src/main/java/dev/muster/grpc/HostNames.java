@@ -40,10 +40,10 @@ final class HostNames {
     }
 
     /**
-     * Creates an empty object.
+     * Creates a cache without hosts.
      *
      * @param blockingWork runs the lookups
-     * @param context runs the rest
+     * @param context the synchronization context, which processes the results of the lookups
      * @param onAnswer called after each lookup
      */
     HostNames(Lookup lookup, Executor blockingWork, Executor context, Runnable onAnswer) {
@@ -78,7 +78,7 @@ final class HostNames {
         return addresses.getOrDefault(host, List.of());
     }
 
-    /** Returns whether a lookup of one of the hosts has not ended. */
+    /** Returns whether a lookup of one of the current hosts is queued or running. */
     boolean isBusy() {
         return !waiting.isEmpty() || running.stream().anyMatch(hosts::contains);
     }

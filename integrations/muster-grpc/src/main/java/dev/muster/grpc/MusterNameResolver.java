@@ -129,8 +129,8 @@ final class MusterNameResolver extends NameResolver {
     // ---- the list of the registry
 
     /**
-     * Opens the view, or reuses a parked one. The client is created on this thread if it does not exist yet: on another thread,
-     * that could wait for a lock of the caller.
+     * Opens a view of the service, or reuses one that an idle channel has left open. If the registry client does not exist yet, it is
+     * created on the calling thread, because on another thread its creation could block on a lock that the caller holds.
      */
     private void openView() {
         try {
@@ -140,8 +140,8 @@ final class MusterNameResolver extends NameResolver {
             subscription = opened.onChange(list -> context.execute(() -> listChanged(list)));
             awaitList(opened);
         } catch (RuntimeException e) {
-            // Report it as an error. An exception would shut the channel down, and the application's supplier may throw
-            // any.
+            // Report the failure to the channel as a resolution error. A thrown exception would shut the channel down,
+            // and the application's supplier of the client may throw any exception.
             context.execute(() -> publishError("the client of the registry cannot be used: " + e.getMessage(), e));
         }
     }
@@ -216,8 +216,9 @@ final class MusterNameResolver extends NameResolver {
     // ---- the channel
 
     /**
-     * Passes the addresses of the preferred zone, with the others as its fallback. If the list has no known address, withdraws the previous
-     * ones: their instances must get no further call, and another program may take their ports.
+     * Passes the addresses in the preferred zone to the channel, with those in other zones as the fallback. If no instance in the list
+     * has a known address, withdraws the previous addresses: their instances must get no further call, and another program may take their
+     * ports.
      */
     private void publish(ServiceSnapshot list) {
         List<EquivalentAddressGroup> preferred = addresses(list, target::prefers);

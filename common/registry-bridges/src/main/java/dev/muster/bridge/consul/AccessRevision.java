@@ -9,8 +9,9 @@ import dev.muster.v1.EventType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a revision since which the access rules have been the same. It is equal on all nodes, and rises with each change of the rules.
- * It can only be found by scanning the event ring, so the result is cached. Confined to the thread of the renderer.
+ * Finds a revision since which the access rules have not changed, as a lower bound for the index of Consul's blocking queries. That
+ * revision is equal on all nodes, and rises with each change of the rules. It can only be found by scanning the ring buffer of events, so
+ * the result is cached. Confined to the thread of the renderer.
  *
  * <p>When the event of the last change has left the ring, a later revision is used, so blocking queries return spuriously once in
  * 10,000 events. The alternatives are worse: the revision at which a node notices a change differs between nodes, so each query behind

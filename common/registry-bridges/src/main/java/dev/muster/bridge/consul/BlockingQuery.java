@@ -16,10 +16,12 @@ import java.util.function.Supplier;
 
 /**
  * A Consul blocking query: answers at once, or when the index of the list differs from the client's, or when the client's wait time is
- * over. A node that is cut off ends the wait early, so that the client learns it. Runs on the thread of the renderer.
+ * over. A node that is cut off from the majority ends the wait early, so that the client learns of the lost contact. Runs on the thread
+ * of the renderer.
  *
- * <p>Consul answers with an error without a leader, unless the request says {@code stale}. Most readers do not send
- * that, so here they get the old list. They know one address, and only a load balancer can move them.
+ * <p>A Consul server without a leader answers with an error, unless the request has the parameter {@code stale}. Most clients do not send
+ * it, and they know only one address, so only a load balancer can move them to another node. A node that is cut off therefore answers
+ * them with its possibly outdated list.
  */
 final class BlockingQuery {
     /**

@@ -7,7 +7,7 @@ import dev.muster.config.check.InvalidCheckException;
 import dev.muster.v1.Instance;
 import java.util.Optional;
 
-/** What clients of Consul read about the check of an instance. Stateless. */
+/** The type and the output of an instance's health check, as responses to Consul clients show them. Stateless. */
 public final class CheckTexts {
     private CheckTexts() {}
 
@@ -20,7 +20,7 @@ public final class CheckTexts {
         }
     }
 
-    /** Returns why that check does not pass; an empty text if nothing is known against it. */
+    /** Returns why the health check that checkers run for the instance does not pass; an empty text if they have recorded no problem. */
     public static String output(Instance instance) {
         return declaration(instance)
                 .flatMap(json -> CheckResult.in(instance.getMetadataMap()))

@@ -26,7 +26,8 @@ import java.util.stream.Stream;
  * Serves the catalog and health API of Consul for reading. Refuses all other calls of that API, so that no program mistakes the bridge
  * for a complete Consul. Thread-safe.
  *
- * <p>An empty answer for keys and values, for example, would start applications without their configuration.
+ * <p>If a read of the key-value store got an empty answer instead of an error, for example, applications would start without their
+ * configuration.
  */
 public final class ConsulBridge implements HttpBridge {
     private static final String BASE = "/v1/";
@@ -66,7 +67,10 @@ public final class ConsulBridge implements HttpBridge {
     private final TextCache texts;
     private final AccessRevision accessRevision = new AccessRevision();
 
-    /** {@code datacenter} is the name that clients see. {@code changes} hears of each change of the state. */
+    /**
+     * Creates the bridge. {@code datacenter} is the data center name that clients see. {@code changes} has to be notified of each change
+     * of the state.
+     */
     public ConsulBridge(String datacenter, ChangeNotifier changes, BoundedCache cache) {
         this.texts = new TextCache(cache);
         this.datacenter = datacenter;
@@ -107,7 +111,7 @@ public final class ConsulBridge implements HttpBridge {
                     return list(ConsulLists.SERVICES, request, caller, "");
                 }
                 default -> {
-                    // Paths that end with a name follow.
+                    // The next switch handles the paths that end with a name.
                 }
             }
             switch (path.substring(0, Math.max(0, slash))) {
@@ -136,9 +140,9 @@ public final class ConsulBridge implements HttpBridge {
     }
 
     /**
-     * Returns the error in plain text, as Consul does. It has the lowest index, so that a client that continues with it reads the list
-     * again. Status 429 has no index: the Python client does not know that status, and with an index it would take the error for a
-     * list.
+     * Returns the error in plain text, as Consul does. The response has the lowest blocking-query index, so that a client that sends this
+     * index in its next query reads the list again. A response with status 429 has no index: the Python client does not know that status,
+     * and would take an error with an index for a list.
      */
     @Override
     public BridgeResponse error(BridgeRequest request, int status, String reason) {

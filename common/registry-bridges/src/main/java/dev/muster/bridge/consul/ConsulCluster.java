@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/** What clients of Consul ask about the registry itself. All nodes appear as the same agent. Stateless. */
+/**
+ * Answers the Consul calls about the cluster itself: the agent, the leader and the Raft peers. All nodes appear as the same agent.
+ * Stateless.
+ */
 final class ConsulCluster {
     private static final String AGENT = "muster";
     /** The Consul version that the agent reports. Some programs read it to detect features. */
@@ -39,7 +42,10 @@ final class ConsulCluster {
         return agent;
     }
 
-    /** Returns the agent as a member of a gossip pool. There is none, so it has neither an address nor protocols. */
+    /**
+     * Returns the agent as a member of Consul's gossip pool. This registry has no gossip pool, so the member has neither an address nor
+     * protocols.
+     */
     private static JsonObject member(String datacenter) {
         JsonObject tags = new JsonObject();
         tags.addProperty("dc", datacenter);

@@ -17,8 +17,8 @@ import java.util.Optional;
  *
  * <p>The names of the components are the names in the stored JSON, so they must not change.
  *
- * @param agent the address of the host that has registered it; it takes the place of the agent that runs on each host with Consul
- * @param id the id that the client has given it, which is unique only at its agent
+ * @param agent the address of the host that has registered the instance; it stands for the Consul agent that would run on that host
+ * @param id the service id that the client has chosen, which is unique only among the instances of one agent
  * @param addresses the tagged addresses of the registration, by their tags
  */
 public record ConsulEntry(String agent, String id, Check check, Map<String, Address> addresses) {
@@ -90,7 +90,10 @@ public record ConsulEntry(String agent, String id, Check check, Map<String, Addr
         return new ConsulEntry(agent, id, next, addresses);
     }
 
-    /** The status of the check while the instance serves. An operator can let it serve after a critical heartbeat. */
+    /**
+     * The status that the check shows while the instance takes requests: WARNING if the last heartbeat reported that, and otherwise
+     * PASSING. That includes a critical last heartbeat, because an operator can put the instance back into service after one.
+     */
     public CheckStatus servingStatus() {
         return check.hasTtl() && check.reported == CheckStatus.WARNING ? CheckStatus.WARNING : CheckStatus.PASSING;
     }

@@ -15,10 +15,11 @@ import java.util.Optional;
 /**
  * Converts an instance to the JSON formats of Consul. Immutable.
  *
- * <p>Tags and id depend only on the instance. A tag with the weight for Traefik is not added unasked: it would have to
- * guess the prefix and the name of the service, and would give an HTTP route to a TCP service. The service is no part
- * of the id: that would change the labels of all targets in Prometheus or, if done only for ids that collide, change an
- * id while its instance runs.
+ * <p>The tags and the id depend only on the instance. No weight tag for Traefik is added automatically: this class would have to guess
+ * Traefik's tag prefix and service name, and the tag would give an HTTP route to a TCP service.
+ *
+ * <p>The id does not include the service name. Adding it to all ids would change the labels of all targets in Prometheus. Adding it only
+ * to ids that collide would change an id while its instance runs.
  */
 final class ConsulInstance {
     /** The placeholder for the weight in a tag. Traefik reads weights only from tags. */
@@ -110,7 +111,10 @@ final class ConsulInstance {
         return entry;
     }
 
-    /** Returns the status as the result of a check. Clients recognize an instance in maintenance by the id and the name. */
+    /**
+     * Returns the status of the instance as a Consul check. A draining instance gets the check id and the check name by which clients
+     * recognize Consul's maintenance mode.
+     */
     JsonObject check() {
         boolean drains = instance.getStatus() == Status.STATUS_DRAINING
                 || (instance.getStatus() == Status.STATUS_UP && !Instances.takesRequests(instance));

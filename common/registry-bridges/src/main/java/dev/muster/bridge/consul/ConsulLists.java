@@ -21,7 +21,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The lists that clients can wait for. Each has an index, which rises when the list changes. Stateless. */
+/** The Consul lists that support blocking queries. Each has an index, a version number that rises when the list changes. Stateless. */
 enum ConsulLists {
     /** The names of all services with their tags. */
     SERVICES {
@@ -50,7 +50,7 @@ enum ConsulLists {
         }
     },
 
-    /** The checks of all services with the state that is named, or with any. */
+    /** The checks of all services that have the status named in the path, or all checks for {@code any}. */
     CHECKS {
         @Override
         Body list(View view, ConsulQuery query, String name) {
@@ -90,15 +90,19 @@ enum ConsulLists {
     static final long LOWEST_INDEX = 1;
 
     /**
-     * The multiplier of the epoch ordinal in an index. The index includes the ordinal because a restore can lower the revisions, and
-     * some clients do not notice a falling index. JavaScript reads numbers up to 2^53 exactly.
+     * The amount by which a blocking-query index rises for each increment of the epoch number. The index includes the epoch because a
+     * restore can lower the revisions, and some clients do not notice a falling index. The index has to stay below 2^53, up to which
+     * JavaScript reads numbers exactly.
      */
     private static final long EPOCH_STEP = 1_000_000_000_000L;
 
     /** Returns the list as JSON. {@code name} is the last part of the path. */
     abstract Body list(View view, ConsulQuery query, String name);
 
-    /** Returns the index of the list. The access rules, which select what it contains, are the same since {@code accessRevision}. */
+    /**
+     * Returns the blocking-query index of the list. {@code accessRevision} is a revision since which the access rules have not changed.
+     * It is included because these rules decide what the list contains.
+     */
     long index(View view, ConsulQuery query, String name, long accessRevision) {
         long newest = switch (this) {
             case SERVICES, NODES, CHECKS -> view.revision(query.namespace());
@@ -108,7 +112,8 @@ enum ConsulLists {
             }
         };
         RegistryState state = view.state();
-        // Use the compacted revision for an unknown service: an earlier restore of the same day may have had it.
+        // Use the compacted revision for an unknown service, so that its index does not fall: an earlier restore on the
+        // same day has the same epoch number, and may have contained the service.
         long revision = newest == 0 && EpochPosition.of(state).isFromClock() ? state.compactedRevision() : newest;
         return Math.max(LOWEST_INDEX, (state.epochOrdinal() - 1) * EPOCH_STEP + Math.max(revision, accessRevision));
     }

@@ -8,10 +8,12 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The host of instances as a node of Consul. This registry does not know machines. Immutable.
+ * Presents the host of an instance as a Consul node. This registry has no records of machines, so the node is derived from the instance.
+ * Immutable.
  *
- * <p>The id that a client of Consul gives to an instance is unique only at its agent. Readers tell such instances apart by their node:
- * Traefik by its id, and Orbitz's client by its address. So both come from the agent.
+ * <p>The id that a Consul client gives to an instance is unique only at its agent. Programs tell instances with the same id apart by
+ * their node: Traefik by the node's id, and Orbitz's client by the node's address. So the node's id is derived from the agent, and so is
+ * the node's address if the host is not an IP address.
  *
  * @param agent the address from which a client of Consul has registered the instance; empty for all other instances
  */

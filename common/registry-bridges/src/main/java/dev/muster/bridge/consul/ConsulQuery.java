@@ -11,11 +11,11 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * The parameters of a request. Unknown ones have no effect, because they select a way to read that makes no difference here.
- * Immutable.
+ * The parameters of a request. Unknown parameters are ignored, because they select read modes of Consul that make no difference in this
+ * registry. Immutable.
  *
  * @param index the index of the last answer that the client knows; 0 for none
- * @param maxWait how long to wait for another one
+ * @param maxWait how long to wait for an answer with another index
  * @param passing whether the client wants only instances that take requests
  * @param tags the tags that an instance must have
  * @param consistent whether the client prefers an error to the list of a node that is cut off
@@ -85,8 +85,8 @@ record ConsulQuery(
     }
 
     /**
-     * Parses a duration of Go, which may have a sign, and needs no unit if it is 0. As in Consul, one that is not positive means the
-     * default, and a long one is shortened.
+     * Parses a duration in Go's format, which may have a sign, and needs no unit if it is 0. As in Consul, a duration that is not
+     * positive means the default, and one above the maximum is reduced to the maximum.
      */
     static Duration duration(String text) {
         String unsigned = text.replaceFirst("^[+-]", "");

@@ -24,7 +24,7 @@ final class TextCache {
     /** The index of a list, and the fingerprint of the rules that decide who may read it. */
     record Version(long index, long access) {}
 
-    /** The text is empty if the list is too long for the cache. */
+    /** A cached list. Its text is empty if the list is too long for the cache. */
     private record Entry(Version version, Optional<ByteString> text) {}
 
     TextCache(BoundedCache texts) {

@@ -18,11 +18,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Binds a UDP socket to each address of the host, in addition to the wildcard socket. Clients accept a response only from the address
- * that they have asked (RFC 2181, section 4.1), and Java cannot get the destination address of a packet on the wildcard socket. Such a
- * packet shows that the host may have a new address. Confined to the thread of the sockets.
+ * that they have asked (RFC 2181, section 4.1), and Java cannot get the destination address of a packet on the wildcard socket. A packet
+ * that still arrives on the wildcard socket shows that the host may have a new address, and triggers a rescan of the addresses. Confined
+ * to the thread of the sockets.
  *
- * <p>A native transport could tell the address, but needs a library for each platform. A timer would cause work on each idle node, and
- * would find a floating address later.
+ * <p>The alternatives are worse. A native transport could report the destination address, but needs a library for each platform. A
+ * periodic rescan would cause work on each idle node, and would find a floating IP address later.
  *
  * <p>The first query by UDP to a new address, such as a floating one, has to be retried. Link-local addresses of IPv6
  * get no socket, and cause a warning.
@@ -40,14 +41,17 @@ final class AddressSockets {
     private long nextLook = System.nanoTime();
     private boolean hasWarned;
 
-    /** {@code sockets} have to be able to share their port; {@code addresses} returns those that the host has now. */
+    /**
+     * Creates an object without sockets. The bootstrap {@code sockets} has to create sockets that can share {@code port}.
+     * {@code addresses} returns the current IP addresses of the host.
+     */
     AddressSockets(Bootstrap sockets, int port, Supplier<List<InetAddress>> addresses) {
         this.sockets = sockets;
         this.port = port;
         this.addresses = addresses;
     }
 
-    /** Returns the addresses of all interfaces, except link-local ones of IPv6: there is one for each container. */
+    /** Returns the addresses of all interfaces, except link-local IPv6 addresses, because a host has one of those for each container. */
     static List<InetAddress> ofThisHost() {
         try {
             return NetworkInterface.networkInterfaces()

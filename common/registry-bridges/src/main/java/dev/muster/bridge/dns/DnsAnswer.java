@@ -4,12 +4,13 @@ package dev.muster.bridge.dns;
 import java.util.List;
 
 /**
- * What the server knows about a name. Immutable.
+ * The content of the answer to a DNS query, before it is encoded. Immutable.
  *
  * @param answers the records of the type that was asked for
- * @param authority the record of the zone, if there are no answers
+ * @param authority the SOA record of the zone, if there are no answers
  * @param additional records that the client probably asks for next
- * @param rotates whether the answers have no order, so that clients that use only the first ones share the load
+ * @param rotates whether the order of the answers may vary between responses, which spreads the load of clients that use only the first
+ *     records
  */
 record DnsAnswer(
         ResponseCode code,
@@ -34,7 +35,10 @@ record DnsAnswer(
         return new DnsAnswer(ResponseCode.NO_ERROR, addresses, List.of(), List.of(), true);
     }
 
-    /** Answers for a name from {@link Names#of}. {@code labels} are those before its domain. */
+    /**
+     * Answers a query for a name that encodes an IP address, such as {@code 0a000005.addr.muster} from {@link Names#of}. {@code labels}
+     * are the labels before the address domain, here {@code addr.muster}.
+     */
     static DnsAnswer ofAddressName(List<String> labels, int type) {
         if (labels.isEmpty()) {
             return NO_RECORDS;
@@ -51,7 +55,7 @@ record DnsAnswer(
         return new DnsAnswer(code, answers, List.of(zone), additional, rotates);
     }
 
-    /** Whether the answer is about a name of a zone. */
+    /** Whether the answer is authoritative, that is, about a name in a zone that this node serves. */
     boolean isAuthoritative() {
         return code == ResponseCode.NO_ERROR || code == ResponseCode.NO_SUCH_NAME;
     }

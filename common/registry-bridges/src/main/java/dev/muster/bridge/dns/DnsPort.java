@@ -44,9 +44,9 @@ import org.slf4j.LoggerFactory;
  * The DNS port of a node: the same number for UDP and TCP, and one thread for both. Bounds the number of connections, the size of
  * queries, and the time that a connection may be idle. Thread-safe.
  *
- * <p>A node that is cut off does not answer SERVFAIL. Resolvers choose a server for each query, so it would be the
- * answer to all queries, and without a majority no name would resolve. Answering only repeated queries would fail
- * clients that do not repeat.
+ * <p>A node that is cut off from the majority still answers from its state, and not with SERVFAIL. Resolvers choose a server anew for
+ * each query, so the node would have to send SERVFAIL for all queries, and if no node had a majority, no name would resolve. Sending
+ * SERVFAIL first and answering only the retry would fail clients that do not retry.
  */
 public final class DnsPort implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DnsPort.class);
@@ -58,8 +58,8 @@ public final class DnsPort implements AutoCloseable {
     private static final long STOP_MILLIS = 400;
     /**
      * How long a node that is cut off delays its UDP responses. Resolvers that measure their servers then prefer the others, and all
-     * clients still get an answer if there is no other. Above the 400 ms within which unbound treats servers as equal, and below the
-     * timeouts of clients, which begin at a second.
+     * clients still get an answer if there is no other. The delay is above the 400 ms within which the resolver Unbound treats servers as
+     * equally fast, and below the timeouts of clients, the shortest of which are one second.
      */
     static final long CUT_OFF_DELAY_MILLIS = 600;
     /** The maximum number of delayed responses. Further ones are sent at once. */
@@ -76,7 +76,10 @@ public final class DnsPort implements AutoCloseable {
     private int connections;
     private int delayed;
 
-    /** {@code hostAddresses} returns the addresses for which the wildcard address stands. */
+    /**
+     * {@code hostAddresses} returns the IP addresses of this host. If the port listens on the wildcard address, each of them gets its own
+     * UDP socket.
+     */
     DnsPort(
             InetSocketAddress address,
             Zones zones,
@@ -223,7 +226,7 @@ public final class DnsPort implements AutoCloseable {
             waiting.add(ByteBufUtil.getBytes(query));
         }
 
-        /** Follows each read, also one that has brought no complete query. */
+        /** Runs after each read from the socket, even if the read has not delivered a complete query. */
         @Override
         public void channelReadComplete(ChannelHandlerContext context) {
             if (!sending) {

@@ -10,8 +10,9 @@ import java.util.random.RandomGenerator;
 /**
  * Encodes the response to a query. Leaves out what does not fit. Stateless.
  *
- * <p>HAProxy asks for only 512 bytes by default. Records that refer to the name in the question make room for 11
- * servers. {@code netty-codec-dns} repeats the name, which leaves room for 6, and gives no answer to malformed queries.
+ * <p>This class replaces {@code netty-codec-dns} for two reasons. HAProxy accepts only 512 bytes by default: 11 servers fit if the
+ * records point to the name in the question, but only 6 with that codec, which repeats the name. The codec also gives no answer to
+ * malformed queries.
  */
 final class DnsResponse {
     static final int MIN_PAYLOAD_BYTES = 512;

@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /**
- * Finds services by the end of {@code SERVICE.NAMESPACE}, if one of the two contains a dot. The catalog is ordered by the start of
- * names, so this needs an index. Confined to one thread.
+ * Finds services by a suffix of {@code SERVICE.NAMESPACE}, among those whose service name or namespace contains a dot. The catalog is
+ * sorted by the beginning of names, so a search by suffix needs this separate index. Confined to one thread.
  */
 final class DottedNames {
     /**
@@ -35,7 +35,7 @@ final class DottedNames {
         this.keptUntil = nanos.getAsLong();
     }
 
-    /** Whether the client may read a service whose name has further labels before these. */
+    /** Whether the client may read an indexed service whose {@code SERVICE.NAMESPACE} ends with a dot followed by {@code labels}. */
     boolean anyEndsWith(String labels, View view) {
         update(view.state());
         String start = reversed("." + labels);

@@ -94,8 +94,8 @@ final class MusterNaming implements Naming {
     }
 
     /**
-     * Answers for a name, including its namespace, that matches no service. It exists without records if it is a suffix of a service's
-     * name or a single label; otherwise it does not exist.
+     * Answers for a name, including its namespace, that matches no service. The name exists without records if it is a single label or a
+     * suffix of a service's name. Otherwise it does not exist (NXDOMAIN).
      */
     private DnsAnswer withoutService(List<String> labels, View view) {
         List<String> end = new ArrayList<>(labels);

@@ -14,7 +14,10 @@ final class Names {
     static final String SERVICES = "service";
     /** The protocol in a name of RFC 2782. */
     static final String TCP = "_tcp";
-    /** Names of addresses are below this label. They contain the address, so nothing has to be stored for them. */
+    /**
+     * The parent label of the names for IP addresses, as in {@code 0a000005.addr.muster}. Such a name encodes its address, so nothing has
+     * to be stored for it.
+     */
     static final String ADDRESSES = "addr";
 
     private Names() {}

@@ -6,9 +6,12 @@ import java.util.List;
 
 /** Resolves the names below the apex of a {@link Zone}. */
 interface Naming {
-    /** {@code labels} are the parts of the name in lower case, without those of the zone. There is at least one. */
+    /**
+     * Answers a query for a name in the zone. {@code labels} are the labels of the name in lower case, without those of the zone. There
+     * is at least one.
+     */
     DnsAnswer answer(List<String> labels, int type, View view);
 
-    /** The domain of the names that stand for addresses. */
+    /** The domain of the names that encode IP addresses, such as {@code addr.muster}. */
     String addressDomain();
 }

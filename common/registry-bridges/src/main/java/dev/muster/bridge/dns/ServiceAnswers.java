@@ -24,7 +24,7 @@ final class ServiceAnswers {
         this.cache = cache;
     }
 
-    /** {@code service} is a service of the view. */
+    /** Returns the records of the requested type for the selected endpoints of a service. {@code service} has to come from {@code view}. */
     DnsAnswer answer(ServiceEntry service, Selection selection, int type, View view) {
         return switch (type) {
             case RecordType.A, RecordType.ANY ->

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * @param ipv4 the addresses of type A under the name of the service
  * @param ipv6 the addresses of type AAAA under the name of the service
  * @param servers the records of type SRV
- * @param targets the addresses under the names that the servers have
+ * @param targets the A and AAAA records for the target names in the SRV records
  */
 record ServiceRecords(
         List<ResourceRecord> ipv4,
@@ -37,19 +37,19 @@ record ServiceRecords(
     private static final int RECORD_BYTES = 120;
 
     /**
-     * The largest factor by which SRV weights are scaled up. HAProxy divides weights by 256 and rounds up, so all small ones would
-     * become equal.
+     * The largest factor by which SRV weights are scaled up. They are scaled because HAProxy divides weights by 256 and rounds up, which
+     * would make all small weights equal.
      */
     private static final int MAX_WEIGHT_FACTOR = 256;
 
     private record Server(Endpoint endpoint, int weight) {}
 
     /**
-     * What a name selects of a service.
+     * The instances and the endpoint of a service that a DNS name asks for.
      *
-     * @param endpoint the name of an endpoint; empty for the one of clients that expect only one
+     * @param endpoint the name of an endpoint; empty for the main endpoint of each instance
      * @param tag the tag that instances need; empty for all instances
-     * @param addressDomain the domain for the names of servers that have an IP address
+     * @param addressDomain the domain of the SRV target names that are generated for IP addresses
      */
     record Selection(String endpoint, String tag, String addressDomain) {
         boolean includes(Instance instance) {

@@ -10,8 +10,8 @@ import java.util.List;
 /**
  * A zone: the records at its apex, and a {@link Naming} for the names below. Confined to one thread.
  *
- * <p>Resolvers ask for the upper parts of a name first, and conclude from a missing one that there is nothing below it (RFC 8020). So
- * a name that has others below it exists, also if it has no records.
+ * <p>A name that has other names below it exists, even if it has no records. This matters because resolvers ask for the parent domains of
+ * a name first, and conclude from NXDOMAIN for a parent that nothing exists below it (RFC 8020).
  */
 final class Zone {
     private final String name;

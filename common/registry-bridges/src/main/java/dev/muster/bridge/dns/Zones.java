@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The zones that a node serves: {@code muster}, and those with the names of Consul. Confined to the thread of one port. */
+/** The zones that a node serves: {@code muster}, and the zones that use Consul's naming scheme. Confined to the thread of one port. */
 public final class Zones {
-    /** The deepest ones first, because one zone can be within another. */
+    /** The zones, those with the most labels first, because one zone can be within another. */
     private final List<Zone> zones = new ArrayList<>();
 
     /**

@@ -8,8 +8,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The URLs that Spring's client of Eureka would register, for an instance of another client. Spring Boot Admin fails for an instance
- * without them. The starter writes port and path of Actuator into the metadata if they are not the default ones. Stateless.
+ * Adds the URLs of the home page, the status page and the health check to an instance that no Eureka client has registered, as Spring's
+ * Eureka client would have sent them. Spring Boot Admin fails for an instance without these URLs. The port and the path of Spring Boot
+ * Actuator come from the metadata, into which the Spring Boot starter writes them if they are not the defaults. Stateless.
  */
 final class ActuatorUrls {
     private static final Pattern PORT = Pattern.compile("\\d{1,5}");

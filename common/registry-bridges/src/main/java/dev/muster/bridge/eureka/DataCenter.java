@@ -5,8 +5,8 @@ import com.google.gson.JsonObject;
 import java.util.Optional;
 
 /**
- * Where an instance runs. Of the many facts about a machine at Amazon, it has those that clients use to find and select instances.
- * Immutable.
+ * The data center in which a Eureka instance runs. Of the metadata that Eureka has for an Amazon EC2 machine, this keeps only what
+ * clients use to find and select instances: the machine id and the availability zone. Immutable.
  */
 record DataCenter(boolean isAmazon, Optional<String> machine, Optional<String> zone) {
     static final String FIELD = "dataCenterInfo";

@@ -24,20 +24,21 @@ import java.util.concurrent.CompletableFuture;
  * Registers and lists instances for clients of Eureka. An application is a service, and each of its instances has a lease that
  * the heartbeats renew. Thread-safe.
  *
- * <p>The list of changes, which Eureka offers, contains all instances. A client adds or updates each of them. If it then has more
- * instances than the list, its hash code differs from that of the list, and the client reads the whole list.
+ * <p>Eureka's list of changes ({@code apps/delta}) contains all instances here, because a queue of recent changes would differ between
+ * nodes. A client adds or updates each of them. If the client still has a removed instance, the hash code of its instances differs from
+ * that in the response, and it reads the whole list.
  *
- * <p>A node that is cut off refuses the list of changes. Only a client that has a list asks for it; after an error it keeps that list
- * and tries the other nodes. A client that starts asks for the whole list, and always receives it.
+ * <p>A node that is cut off from the majority refuses the list of changes. Only a client that already has a list asks for changes; after
+ * an error it keeps its list and tries the other nodes. The status of the refusal is not 403 or 404, because Netflix's client would then
+ * read the whole list from the same node. A client that starts asks for the whole list, and always receives it.
  *
- * <p>A queue of changes would differ between nodes. The refusal is no 403 or 404, after which Netflix's client reads
- * the whole list from the same node. The VIP address does not name the service, because heartbeats have only
- * application and instance.
+ * <p>The service is named after the application and not after the VIP address, because heartbeats name only the application and the
+ * instance.
  */
 public final class EurekaBridge implements HttpBridge {
     /**
      * The status with which a node that is cut off refuses the list of changes. Not 503: Apache's HTTP client retries that at the same
-     * node after a second, and a short fetch interval ends before the next node is tried.
+     * node after a second, so a client with a short fetch interval runs out of time before it tries the next node.
      */
     private static final int CUT_OFF_STATUS = 502;
 

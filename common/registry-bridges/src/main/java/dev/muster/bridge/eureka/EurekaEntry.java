@@ -41,8 +41,8 @@ record EurekaEntry(EurekaStatus reported, EurekaStatus override, EurekaFields fi
     }
 
     /**
-     * Reconciles the entry with the current status of the instance. A different status was set by an operator through the API of this
-     * registry, and becomes an override. UP ends an override.
+     * Reconciles the entry with the current status of the instance. If that status differs from what the entry implies, an operator has
+     * set it through the API of this registry, and it becomes the override. If the operator has set UP, the override is removed instead.
      */
     private EurekaEntry withCurrent(Status current) {
         if (current == status().toStatus() || current == statusAfterChange().toStatus()) {
@@ -55,7 +55,10 @@ record EurekaEntry(EurekaStatus reported, EurekaStatus override, EurekaFields fi
         return new EurekaEntry(reported, newOverride, fields);
     }
 
-    /** The status after a registration. */
+    /**
+     * The status that the instance gets from a registration: the override if there is one and the client has reported UP or
+     * OUT_OF_SERVICE, and otherwise the reported status.
+     */
     EurekaStatus status() {
         return reported.with(override);
     }

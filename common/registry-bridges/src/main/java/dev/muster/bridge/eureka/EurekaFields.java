@@ -11,12 +11,13 @@ import java.util.TreeMap;
 /**
  * The fields of a registration that an instance of this registry has no place for. Immutable.
  *
- * <p>With restricted access, {@link #withoutOtherVips} applies when a list is written. A check of the registration or
- * of its owner would miss metadata that others write, and earlier instances. A refusal would hit the many clients that
- * send a host name there, which nobody looks up.
+ * <p>If access is restricted, VIP addresses other than the service name are removed each time the instance is written into a response
+ * ({@link #withoutOtherVips}). Checking the registration or its owner instead would miss metadata that other clients write, and instances
+ * that were registered earlier. Refusing such a registration would lock out the many clients that send their host name as the VIP
+ * address, which nobody looks up.
  *
  * @param texts fields that clients get back as they were sent
- * @param metadata the entries with control characters, such as line breaks
+ * @param metadata the metadata entries whose values have control characters, such as line breaks
  */
 record EurekaFields(Map<String, String> texts, Map<String, String> metadata, EurekaLease lease, DataCenter dataCenter) {
     static final String ID = "instanceId";
@@ -66,8 +67,8 @@ record EurekaFields(Map<String, String> texts, Map<String, String> metadata, Eur
     }
 
     /**
-     * Removes VIP addresses that are not the name of the service. Clients look instances up by them, so with another one an instance
-     * gets the calls to a service that its owner may not register.
+     * Returns a copy without the VIP addresses that differ from the name of the service. Clients look instances up by VIP address, so an
+     * instance could otherwise receive the calls to another service, for which its owner may have no permission to register.
      */
     EurekaFields withoutOtherVips(String service) {
         Map<String, String> rest = new TreeMap<>(texts);
@@ -79,7 +80,7 @@ record EurekaFields(Map<String, String> texts, Map<String, String> metadata, Eur
         return new EurekaFields(rest, metadata, lease, dataCenter);
     }
 
-    /** The time of the last change that the client has sent; 0 if it sends none. */
+    /** The {@code lastDirtyTimestamp} of the registration: when the client last changed the instance. 0 if the client has not sent it. */
     long lastDirty() {
         return Long.parseLong(texts.getOrDefault(LAST_DIRTY, "0"));
     }

@@ -76,7 +76,8 @@ enum EurekaFormat {
         @Override
         String instance(Instance instance, AccessControl access) {
             JsonObject written = EurekaInstance.write(instance, access);
-            // Eureka's XML spells this name in lower case. Release 0.3.0 had only the camel-case name.
+            // Eureka's XML spells this name in lower case. The camel-case name is written too, because it was the only
+            // one in release 0.3.0.
             written.add("overriddenstatus", written.get("overriddenStatus"));
             return XmlTree.write("instance", written);
         }

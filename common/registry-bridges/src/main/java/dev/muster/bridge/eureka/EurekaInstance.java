@@ -115,7 +115,7 @@ final class EurekaInstance {
         written.addProperty("isCoordinatingDiscoveryServer", "false");
         written.addProperty(EurekaFields.VIP, service);
         written.addProperty(EurekaFields.SECURE_VIP, service);
-        // Counts in lists of changes only: add the instance, or replace it.
+        // Clients read this field only in a list of changes, where it means: add the instance, or replace it.
         written.addProperty("actionType", "MODIFIED");
         String registered = Long.toString(instance.getRegisteredAtMillis());
         written.addProperty("lastUpdatedTimestamp", registered);

@@ -28,8 +28,9 @@ record EurekaLease(int duration, int interval) {
     }
 
     /**
-     * Returns the TTL in this registry. Eureka waits for twice the duration, so there are clients whose heartbeats are too rare for
-     * the duration itself. They get two intervals, but not more than Eureka gives them.
+     * Returns the TTL of the lease in this registry: the announced duration, or two heartbeat intervals if that is longer, but at most
+     * twice the duration. Eureka expires a lease only after twice the duration, so some clients send heartbeats too rarely for the
+     * duration itself.
      */
     int ttlMillis() {
         long seconds = Math.max(duration, 2L * Math.min(interval, duration));
@@ -43,7 +44,10 @@ record EurekaLease(int duration, int interval) {
         return lease;
     }
 
-    /** Returns the lease as a list shows it. Only the leader knows of heartbeats, so the last renewal is the registration. */
+    /**
+     * Returns the lease as a list shows it. Only the leader knows when heartbeats arrive, so the time of the registration is also given
+     * as the time of the last renewal.
+     */
     JsonObject toJson(long registeredAtMillis) {
         JsonObject lease = toJson();
         lease.addProperty("registrationTimestamp", registeredAtMillis);

@@ -136,8 +136,9 @@ final class EurekaLists {
     }
 
     /**
-     * Returns a hash of the list. Some clients skip a list of changes whose version and hash code they have seen last. A revision would
-     * miss changes of access, and repeat after a restore.
+     * Returns the version of the list, which is a hash of its content. Some clients skip a list of changes if its version and its hash
+     * code equal those of the previous one. The revision is not used as the version, because it would miss changes of the access rules,
+     * and can repeat after a restore.
      */
     private static int version(List<ServiceEntry> services, View view) {
         long sum = view.state().access().isOpen() ? 0 : 1;

@@ -11,7 +11,9 @@ import java.util.stream.Stream;
 
 /** Maps the ids and hosts of Eureka, which can be any text, to valid ones of this registry. Stateless. */
 final class EurekaNames {
-    /** The validation rules of a fixed feature level, not of the active one: an instance has to keep its id when the level rises. */
+    /**
+     * The validation rules of a fixed feature level, not of the active one: an instance has to keep its id when the feature level rises.
+     */
     private static final Validation RULES = Validation.forFeatureLevel(2);
 
     private static final int MAX_READABLE_CHARS = Limits.MAX_NAME_CHARS / 2;

@@ -30,11 +30,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 /**
- * Changes instances for one client of Eureka. Each instance has a lease of its own. Instances that other clients have registered
- * are unknown to it: this includes a process that has moved to another client and still has its old id. Thread-safe.
+ * Changes instances for one client of Eureka. Each instance has a lease of its own. An instance that was not registered through the
+ * Eureka bridge is treated as unknown, even if its process has switched from Eureka to another client library and kept its id.
+ * Thread-safe.
  *
- * <p>Clients register again whenever their status changes, and know nothing of drains and weights. If that replaced the
- * whole instance, a drained one would get requests again at any time.
+ * <p>A repeated registration keeps the status override and the weight that an operator has set. Clients register again whenever their
+ * status changes, and know nothing of drains and weights, so a drained instance could otherwise get requests again at any time.
  */
 final class EurekaWrites {
     private final BridgeCaller caller;
@@ -46,7 +47,10 @@ final class EurekaWrites {
     /** An instance that this bridge has registered. */
     private record Registered(InstanceRecord record, Instance instance, EurekaEntry entry) {}
 
-    /** Registers an instance, or replaces it unless it is newer. A status and a weight that an operator has set stay. */
+    /**
+     * Registers an instance, or replaces the registered one unless that has a newer {@code lastDirtyTimestamp}. A status and a weight
+     * that an operator has set are kept.
+     */
     CompletableFuture<RegisterResponse> register(ServiceName service, JsonObject body) {
         PostedFields posted = new PostedFields(body);
         InstanceName name = new InstanceName(service, EurekaInstance.id(posted));
@@ -112,8 +116,9 @@ final class EurekaWrites {
     }
 
     /**
-     * Renews the lease of an instance. Fails with NOT_FOUND if the client has to register again: because the instance is unknown,
-     * or because its last change has not arrived. The state of this node may be too old to say that.
+     * Renews the lease of an instance. Fails with NOT_FOUND if the client has to register again: because the instance is unknown, or
+     * because its last change has not arrived. The state of this node may be outdated, so both causes are checked again at the leader's
+     * revision before the call fails.
      */
     CompletableFuture<?> renew(InstanceName name, long lastDirty) {
         authorize(name);
@@ -130,7 +135,10 @@ final class EurekaWrites {
                 });
     }
 
-    /** Completes with whether the instance is current and its lease was renewed. */
+    /**
+     * Renews the lease, unless {@code lastDirty} shows that the client has a change that is not registered. Completes with whether the
+     * lease was renewed.
+     */
     private CompletableFuture<Boolean> renew(Registered known, long lastDirty) {
         long sent = known.entry().fields().lastDirty();
         if (lastDirty > (sent == 0 ? known.instance().getRegisteredAtMillis() : sent)) {
@@ -163,12 +171,18 @@ final class EurekaWrites {
                         .build());
     }
 
-    /** Sets a status that counts instead of the reported one. UNKNOWN is DOWN, as in a registration. */
+    /**
+     * Sets a status override, which takes precedence over the status that the client reports. UNKNOWN is stored as DOWN, as in a
+     * registration.
+     */
     CompletableFuture<UpdateResponse> override(InstanceName name, EurekaStatus status) {
         return change(name, entry -> entry.withOverride(EurekaStatus.of(status.toStatus())));
     }
 
-    /** Lets the reported status count again. {@code reported} replaces it, but only if there was an override. */
+    /**
+     * Removes the status override, so that the status reported by the client applies again. If there was an override and {@code reported}
+     * is present, it becomes the reported status.
+     */
     CompletableFuture<UpdateResponse> endOverride(InstanceName name, Optional<String> reported) {
         Optional<EurekaStatus> status = reported.map(text -> EurekaStatus.parse(Optional.of(text)));
         return change(
@@ -196,8 +210,8 @@ final class EurekaWrites {
     }
 
     /**
-     * Returns the newest version of an instance. A keep-alive without leases returns the revision of the leader. It needs neither the
-     * permission to read nor the lease, which an operator does not own.
+     * Completes with the instance as it is at the leader's revision. That revision is obtained by a keep-alive without leases, because
+     * this call needs neither the permission to read nor the instance's lease, which an operator does not own.
      */
     private CompletableFuture<Registered> newest(InstanceName name) {
         authorize(name);
@@ -211,7 +225,7 @@ final class EurekaWrites {
         caller.authorize(UpdateRequest.newBuilder().setKey(name.toProto()).build());
     }
 
-    /** Whether an operator had taken the instance out of service when it missed its lease. */
+    /** Whether the instance had the override OUT_OF_SERVICE from an operator when it was removed because its lease had expired. */
     private static boolean wasOutOfService(RegistryState state, InstanceName name) {
         ServiceEntry service = state.catalog().service(name.service());
         Tombstone removed = service == null ? null : service.tombstone(name.id());

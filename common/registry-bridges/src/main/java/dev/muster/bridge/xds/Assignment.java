@@ -30,15 +30,15 @@ import org.jspecify.annotations.Nullable;
  * assignment in which two endpoints have the same address, or one has a host name in place of an address; such instances are left out.
  * Confined to one thread.
  *
- * <p>gRPC ends no call when an instance disappears, so draining ones are left out, too. With the health status
- * DRAINING, a zone in which all instances drain would still get its share of calls.
+ * <p>Draining instances are left out, too. That is safe because gRPC does not cancel running calls when an endpoint disappears. If they
+ * were listed with the health status DRAINING instead, a zone in which all instances drain would still get its share of calls.
  *
  * <p>gRPC knows weights only for localities, so for its clients the instances with one zone and weight are a locality.
  */
 final class Assignment {
     /**
-     * The maximum number of endpoints in an assignment. It then has 2 MB, and clients accept 4 MB. The sum of all weights stays below
-     * 2^31, as Java clients need.
+     * The maximum number of endpoints in an assignment. An assignment of this size has 2 MB, within the 4 MB that clients accept, and the
+     * sum of its weights stays below 2^31, as Java clients require.
      */
     static final int MAX_ENDPOINTS = 32_000;
 
@@ -69,7 +69,8 @@ final class Assignment {
     }
 
     /**
-     * Returns the encoded assignment without its name, which clients write in different ways. It is empty without instances.
+     * Returns the encoded assignment without its cluster name, because clients use different names for the same service. The result is
+     * empty if the service has no instances.
      *
      * @param onHostName receives the host of each instance that is left out because it has no address
      */

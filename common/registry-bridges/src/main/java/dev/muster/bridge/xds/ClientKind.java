@@ -4,10 +4,11 @@ package dev.muster.bridge.xds;
 import dev.muster.bridge.xds.v3.Node;
 
 /**
- * The clients that need different responses.
+ * The kinds of xDS clients, which need different responses.
  *
- * <p>gRPC weighs only localities, so it gets each weight as a sub-zone; a locality for each instance would cost a
- * balancer each. Envoy weighs endpoints, and its routing by zones compares whole localities, so it gets plain zones.
+ * <p>gRPC applies weights only to localities, so it gets one sub-zone for each weight. One locality for each instance would make the
+ * client create a load balancer for each. Envoy applies weights to endpoints, and its zone-aware routing compares whole localities, so it
+ * gets zones without sub-zones.
  */
 enum ClientKind {
     /** Follows the weights of localities, and ignores those of endpoints. Gets its clusters from this server. */
@@ -15,12 +16,12 @@ enum ClientKind {
     /** Like {@link #GRPC}, but keeps calling its previous endpoints after an assignment without any. */
     GRPC_JAVA,
     /**
-     * Follows the weights of endpoints, and can prefer the locality that is equal to its own. Has its own clusters, which can
-     * change.
+     * Follows the weights of endpoints, and can prefer the locality that is equal to its own. Defines its clusters in its own
+     * configuration, where they can change.
      */
     ENVOY;
 
-    /** Returns the kind of the client that describes itself so. Unknown clients count as gRPC. */
+    /** Returns the kind of client that the xDS node description of a request indicates. Unknown clients are treated as gRPC. */
     static ClientKind of(Node node) {
         return switch (node.getUserAgentName()) {
             case "envoy" -> ENVOY;

@@ -38,9 +38,15 @@ public final class DiscoveryService extends AggregatedDiscoveryServiceImplBase i
     /** The maximum number of subscribed names over all streams. A client subscribes to each service as listener, cluster and assignment. */
     private static final int MAX_NAMES = 500_000;
 
-    /** The shortest time between two rounds. Changes within it are sent together. */
+    /**
+     * The shortest time between two update rounds, each of which sends the pending changes to all clients. Changes within this time are
+     * sent together.
+     */
     private static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-    /** The pause after a round, as a multiple of its duration. Under many changes, rounds use a fifth of a processor. */
+    /**
+     * The pause after an update round, as a multiple of the round's duration. Under constant change, updating the clients thus uses a
+     * fifth of a CPU.
+     */
     private static final int PAUSE_FACTOR = 4;
 
     private final Supplier<BridgeCaller> callers;
@@ -158,7 +164,8 @@ public final class DiscoveryService extends AggregatedDiscoveryServiceImplBase i
 
     private void add(DiscoveryStream stream) {
         streams.add(stream);
-        // From here on no change is missed. The first request reads the newest state.
+        // From here on, each change of the state triggers an update round. Earlier changes are not missed, because the
+        // first request reads the newest state.
         followed = true;
         if (closed) {
             end(stream);
@@ -190,7 +197,7 @@ public final class DiscoveryService extends AggregatedDiscoveryServiceImplBase i
             shares.put(stream, share);
         }
         if (needsResponse) {
-            // Advance first, so that the client sees what it has registered before.
+            // Advance to the newest state first, so that the response includes the client's own earlier registrations.
             advance();
             stream.update();
         }

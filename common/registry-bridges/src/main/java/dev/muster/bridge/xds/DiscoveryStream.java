@@ -104,7 +104,7 @@ final class DiscoveryStream {
         client.request(1);
     }
 
-    /** Sends what has changed since the last response, as far as the client reads. */
+    /** Sends what has changed since the last response, for as long as flow control lets the stream accept messages. */
     void update() {
         if (client.isReady() && !subscriptions.isEmpty()) {
             update(caller.currentView());
@@ -117,9 +117,9 @@ final class DiscoveryStream {
     }
 
     /**
-     * Refuses a client with a newer revision if this node is cut off. A client that finds no majority goes from node to node, and must
-     * not exchange its lists for older ones. A node that has contact serves it anyway: it is about to catch up, or its revisions are
-     * those of a new epoch.
+     * Refuses a client that has seen a newer revision than this node has, if this node is cut off from the majority. While there is no
+     * majority, a client tries one node after the other, and must not replace its lists with older ones. A node that is not cut off
+     * serves such a client: the node is about to catch up, or its revisions belong to a new epoch.
      */
     private void checkNotOlder(String clientVersion) {
         Long revision = Longs.tryParse(clientVersion);

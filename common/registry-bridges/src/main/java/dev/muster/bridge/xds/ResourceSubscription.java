@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The names of one {@link ResourceType} that a client follows, and what it has received for each. Confined to one thread.
  *
- * <p>A response with listeners or clusters has to contain all names, because a missing one counts as removed. These depend on the name
- * only, so they are sent when names are added. A response with assignments contains those that have changed. A client that repeats a
- * request gets everything again.
+ * <p>A response with listeners or clusters has to contain all names, because a missing one counts as removed. Listeners and clusters
+ * depend only on the name, so they need to be sent only when names are added. A response with assignments contains those that have
+ * changed. A client that repeats a request gets everything again.
  */
 final class ResourceSubscription {
     /** The size at which a response with assignments is split. Clients accept messages of 4 MB. */
@@ -46,8 +46,8 @@ final class ResourceSubscription {
     }
 
     /**
-     * Whether the client had received the last response when it sent a request with this nonce. If not, it will send another one. Before
-     * the first response, some clients send a nonce of an earlier stream.
+     * Whether the client had received the last response when it sent a request with this nonce. If not, the client will send another
+     * request. Before the first response any nonce is accepted, because some clients send one from an earlier stream.
      */
     boolean isCurrent(String requestNonce) {
         return nonce.isEmpty() || requestNonce.isEmpty() || requestNonce.equals(nonce);
@@ -63,8 +63,9 @@ final class ResourceSubscription {
     }
 
     /**
-     * Follows the names of a request, and returns whether the client needs a response: if it lacks a resource, and if it begins without
-     * any names. A request that is not current adds no names. It does remove names, because the client has forgotten their resources.
+     * Updates the subscription to the names in a request. Returns whether the client needs a response: it lacks a resource, or it has no
+     * names and has not had a response yet. A request with an outdated nonce adds no names. It does remove names, because the client has
+     * already discarded their resources.
      */
     boolean follow(DiscoveryRequest request, ClientKind client) {
         Set<String> names = new LinkedHashSet<>(request.getResourceNamesList());
@@ -95,8 +96,8 @@ final class ResourceSubscription {
     }
 
     /**
-     * Whether the client still waits for a response. One that begins without names has made a wildcard request, and waits for an answer
-     * even though that is empty.
+     * Whether the client still waits for a response. A client whose first request has no names has made a wildcard request, and waits for
+     * a response even though that contains no resources.
      */
     private boolean isUnanswered() {
         return received.isEmpty() ? nonce.isEmpty() : received.containsValue(NOTHING);

@@ -13,8 +13,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The endpoints of all followed services as of one state of the registry. All clients of one kind that follow a service share them, by
- * whatever name they ask. They are encoded again only when the service has changed. Confined to one thread.
+ * Caches the encoded endpoints of all subscribed services, as of one state of the registry. All clients of one kind that subscribe to a
+ * service share one encoding, whichever name they use for the service. The endpoints are encoded again only when the service has changed.
+ * Confined to one thread.
  */
 final class Resources {
     /** Names that end like this begin with a service and its namespace, as in DNS: {@code orders.test.ns.muster}. */
@@ -102,7 +103,7 @@ final class Resources {
         return assignments.size();
     }
 
-    /** Runs a round, and forgets the services that it has not needed. */
+    /** Runs {@code updates}, which updates all clients, and then drops the cached assignments that it has not used. */
     void retainUsedBy(Runnable updates) {
         round++;
         updates.run();

@@ -20,11 +20,11 @@ import dev.muster.bridge.xds.v3.TypedMessage;
 import dev.muster.bridge.xds.v3.VirtualHost;
 
 /**
- * Builds the listener and the cluster that lead from a name to its assignment. They depend only on the name, and exist for every one:
- * without them, a client would wait and not report that a service has no instances. Stateless.
+ * Builds the xDS listener and cluster that lead from a name to its assignment. Both depend only on the name, and are returned for every
+ * name, even an unknown or invalid one. Stateless.
  *
- * <p>That wait of 15 s is longer than most deadlines. An error for an invalid name would end the stream of all other
- * services.
+ * <p>Without them, a client would wait for 15 s, which is longer than most deadlines, instead of reporting that the service has no
+ * instances. An error for an invalid name would end the stream, which also carries all other services of the client.
  */
 final class RouteResources {
     /** The last filter of each chain. It has no settings, so the message is empty. */

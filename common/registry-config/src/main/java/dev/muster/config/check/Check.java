@@ -23,9 +23,9 @@ import java.util.Optional;
  * @param every the time from the start of one probe to that of the next
  * @param timeout how long a target may take
  * @param failures how many probes have to fail among the last {@code window} ones
- * @param window see {@code failures}
+ * @param window how many of the latest probes are considered for {@code failures}
  * @param passes how many probes in a row have to pass before an instance that is down returns
- * @param group the checkers that run it
+ * @param group the group of checkers that runs the check
  * @param removeAfter how long the instance may be down before a checker removes it; empty to never remove it
  */
 public record Check(
@@ -115,7 +115,10 @@ public record Check(
                         "", json, "a JSON object such as {\"tcp\":\"sql\"}, with each key once")));
     }
 
-    /** Returns the group that is responsible for this entry of the metadata, even if the entry is faulty. */
+    /**
+     * Returns the checker group that is responsible for the check with this JSON declaration, even if the declaration is invalid. That is
+     * the default group if the JSON names no valid one.
+     */
     public static String groupOf(String json) {
         return FlatJson.read(json)
                 .map(fields -> fields.get("group"))

@@ -2,8 +2,8 @@
 package dev.muster.config.check;
 
 /**
- * Why a probe has not passed. The texts contain no timestamp and no output of the target, so that the same problem
- * causes no further write. Later releases may add texts. Immutable.
+ * Why a probe has not passed. The texts contain no timestamp and no output of the target, so that a problem that persists causes no
+ * further write to the registry. Later releases may add texts. Immutable.
  */
 public record CheckProblem(String text) {
     public static final CheckProblem REFUSED = new CheckProblem("refused");

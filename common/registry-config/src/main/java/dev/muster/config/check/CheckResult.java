@@ -58,12 +58,17 @@ public record CheckResult(CheckProblem problem, String seenBy, String confirmedB
         return new CheckResult(problem, seenBy, "", checker, false);
     }
 
-    /** Returns a copy that does not change the status yet. */
+    /**
+     * Returns a copy with {@code waits} set: the instance stays up for now, because the checker suspects a partition of its own network.
+     */
     public CheckResult waiting() {
         return new CheckResult(problem, seenBy, "", "", true);
     }
 
-    /** Returns this result as it stands when no checker is left to end its wait. */
+    /**
+     * Returns a copy with {@code waits} cleared. It describes an instance whose check no checker runs any more, so that no checker would
+     * end the wait.
+     */
     public CheckResult withoutWait() {
         return new CheckResult(problem, seenBy, confirmedBy, reachedBy, false);
     }

@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** How checkers are listed: as instances of {@code muster/checker.GROUP}. Only those that are up run checks. Stateless. */
+/**
+ * The names and metadata keys under which health checkers register themselves: each is an instance of the service
+ * {@code muster/checker.GROUP}. Only checkers whose instance is up run checks. Stateless.
+ */
 public final class Checkers {
     public static final String DEFAULT_GROUP = "default";
 
@@ -38,7 +41,7 @@ public final class Checkers {
         return PREFIX + group;
     }
 
-    /** Returns the group whose checkers a service lists; nothing for other services. */
+    /** Returns the checker group of a service {@code muster/checker.GROUP}; empty for any other service. */
     public static Optional<String> group(String namespace, String service) {
         return namespace.equals(SystemNames.NAMESPACE) && service.startsWith(PREFIX)
                 ? Optional.of(service.substring(PREFIX.length()))

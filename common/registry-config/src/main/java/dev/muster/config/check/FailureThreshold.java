@@ -5,7 +5,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The rule by which checkers and keepers judge a series of probes, such as "2 of 3". Immutable.
+ * The number of failed probes at which checkers and keepers consider a check failed, such as "2 of 3". Immutable.
  *
  * @param failures how many probes have to fail
  * @param window how many of the latest probes count, up to {@link Check#MAX_PROBES}

@@ -20,8 +20,8 @@ public final class DevSettings {
     private static final String NODE = "dev";
 
     /**
-     * The settings that {@code --dev} refuses. With them, the node would be part of a cluster, open to other hosts, or
-     * closed to its checker.
+     * The settings that {@code --dev} refuses. They could make the node part of a cluster, expose it to other hosts, or keep its own
+     * health checker from connecting.
      */
     private static final List<SettingKey<?>> REFUSED = List.of(
             SettingKeys.CONFIG,

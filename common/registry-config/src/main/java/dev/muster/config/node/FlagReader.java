@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Reads settings from the command line. Accepts {@code --key=value}, {@code --key value} and, for the boolean setting,
- * {@code --key}. Confined to one thread.
+ * Reads settings from the command line. Accepts {@code --key=value}, {@code --key value} and, for the boolean setting {@code insecure},
+ * the flag without a value. Confined to one thread.
  */
 final class FlagReader {
     private static final List<String> KNOWN = Stream.concat(SettingKeys.ALL.stream(), Stream.of(SettingKeys.CONFIG))

@@ -20,8 +20,8 @@ public final class SettingParsers {
     private static final Pattern HOST = Pattern.compile("[A-Za-z0-9._-]{1,253}|[0-9a-fA-F:.]{2,45}");
     private static final Pattern DATACENTER = Pattern.compile("[A-Za-z0-9_-]{1,63}");
     /**
-     * Matches an additional DNS zone. Its length leaves room for the longest address name before it. The zone muster is
-     * excluded, because it has its own names.
+     * Matches the name of an additional DNS zone. The length is limited so that the longest generated name for an IP address still fits
+     * before it. The zone {@code muster} is excluded, because it has its own naming scheme.
      */
     private static final Pattern ZONE =
             Pattern.compile("(?=.{1,128}$)([a-z0-9_-]{1,63}\\.)*(?!muster$)[a-z0-9_-]{1,63}");
@@ -43,7 +43,7 @@ public final class SettingParsers {
         return matching(HOST, text, "a DNS name or an IP address, without a port");
     }
 
-    /** Parses the address of a client port. The ports after it belong to the node, too. */
+    /** Parses the address of a client port. The node also uses the ports that follow it, so these have to be valid port numbers, too. */
     static HostPort address(String text) {
         HostPort address = HostPort.parse(text);
         int highest = Ports.MAX - Ports.LAST_OFFSET;

@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 public final class Settings {
-    /** The variable of {@link SettingKeys#CONFIG}. A constant, so that a program without a file does not load all definitions. */
+    /**
+     * The environment variable for {@link SettingKeys#CONFIG}. It is repeated here as a constant, so that a program without a
+     * configuration file does not have to load the definitions of all settings.
+     */
     static final String FILE_VARIABLE = "MUSTER_CONFIG";
 
     private static final String DEFAULT_FILE = "/etc/muster/muster.yaml";
@@ -58,8 +61,8 @@ public final class Settings {
     }
 
     /**
-     * Reads the settings of a node for another program on its host. Only the values that the program asks for can be invalid: the
-     * node, which may be of another release, reports unknown keys itself.
+     * Reads the settings of a node for another program on its host. Validates only the values that the program asks for. Unknown keys are
+     * ignored, because the node may be of another release, and reports them itself.
      */
     public static Settings ofNodeWith(Path file, Map<String, String> environment) throws UnreadableFileException {
         SettingProblems ignored = new SettingProblems();
@@ -84,7 +87,8 @@ public final class Settings {
             problems.add(
                     "config: " + file + ": " + e.getMessage(),
                     file.getFileName() + (e.line() == 0 ? "" : ":" + e.line()));
-            // Otherwise all required settings, which the unreadable file may contain, would be reported as missing.
+            // Fail now. Otherwise all required settings, which the unreadable file may contain, would be reported as
+            // missing.
             problems.throwIfAny();
         }
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.config.node;
 
-/** Which implementation of TLS answers at the ports for clients. The JDK checks the certificates in each case. */
+/** The TLS implementation that a node uses on its client ports. The JDK checks the certificates in each case. */
 public enum TlsEngine {
     /** Selects an engine that accepts all kinds of client keys, which only the JDK does. */
     AUTO,

@@ -5,11 +5,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Says that a local service has instances of other sites. Immutable.
+ * A mirror's report that a local service is also served by instances from other sites. Immutable.
  *
  * @param service as {@code NAMESPACE/SERVICE}
  * @param sites where these instances run
- * @param below the number of its rule, or {@link #ALWAYS}
+ * @param below the threshold of the failover rule: the other sites are used while the service has fewer local instances than this; or
+ *     {@link #ALWAYS}
  */
 public record FailoverReport(String service, List<String> sites, String below) {
     public static final String ALWAYS = "always";
@@ -23,7 +24,7 @@ public record FailoverReport(String service, List<String> sites, String below) {
         sites = List.copyOf(sites);
     }
 
-    /** Reads a listed report. */
+    /** Reads a report from the metadata of the instance under which it is registered. */
     public static FailoverReport of(Map<String, String> metadata) {
         return new FailoverReport(
                 metadata.getOrDefault(SERVICE, ""),
@@ -36,7 +37,7 @@ public record FailoverReport(String service, List<String> sites, String below) {
         return Map.of(SERVICE, service, SITES, String.join(",", sites), BELOW, below);
     }
 
-    /** Whether the sites are merged on purpose, and not for lack of local instances. */
+    /** Whether the rule always adds the instances of the other sites, and not only when there are too few local instances. */
     public boolean isAlways() {
         return below.equals(ALWAYS);
     }

@@ -8,16 +8,22 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The names under which mirrors and their copies are listed. Stateless. */
+/**
+ * The names that mirrors use in the registry. A mirror is a program that copies the instances of other sites into the local cluster.
+ * Stateless.
+ */
 public final class Mirrors {
 
-    /** The service with a {@link SiteReport} for each other site. They have no lease, so they outlast the mirrors. */
+    /** The service with a {@link SiteReport} for each other site. These reports have no lease, so they remain when no mirror runs. */
     public static final String SITES = "mirror";
 
     /** The service with a {@link FailoverReport} for each local service that has instances of other sites. */
     public static final String FAILOVERS = "mirror.failover";
 
-    /** The service whose instances carry the leases of the mirrors, which are also the leases of their copies. */
+    /**
+     * The service whose instances are registered under the leases of the mirrors. The instances that a mirror copies from other sites use
+     * the same leases.
+     */
     public static final String LEASES = "mirror.lease";
 
     /** The lock that the active mirror holds. */
@@ -47,7 +53,7 @@ public final class Mirrors {
         return name;
     }
 
-    /** Returns the owner of the copies from this site. */
+    /** Returns the value of the metadata key {@link #OWNER_KEY} for instances that are copied from this site. */
     public static String owner(String site) {
         return OWNER_PREFIX + site;
     }

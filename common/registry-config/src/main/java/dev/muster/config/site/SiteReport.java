@@ -9,10 +9,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What the active mirror has last said about another site. It has no value that changes while the sites are idle. Immutable.
+ * The status of another site, as last reported by the active mirror, which copies that site's instances into this cluster. No field
+ * changes while the sites are idle. Immutable.
  *
- * <p>Unlike the copies, a report has no lease: without a mirror the copies have to end, and the alert must not end with
- * them. Its time is only shown; each process decides by its own monotonic clock.
+ * <p>Unlike the copied instances, a report has no lease. When no mirror runs, the copies have to expire, but the report has to stay so
+ * that the alert about the site goes on. The time {@code lastContact} is only for display; each process measures timeouts with its own
+ * monotonic clock.
  *
  * @param name the name of the site, which is the id of the report
  * @param hasContact whether the status of the report is UP
@@ -45,7 +47,10 @@ public record SiteReport(
     private static final String EPOCH = "epoch";
     private static final String RESTORED = "restored";
 
-    /** Reads a listed report. Other programs can write it too, so faulty values count as missing. */
+    /**
+     * Reads a report from the id, the status and the metadata of its instance. Other programs can write that metadata too, so invalid
+     * values are treated as missing.
+     */
     public static SiteReport of(String id, boolean isUp, Map<String, String> metadata) {
         return new SiteReport(
                 id,

@@ -3,7 +3,7 @@ package dev.muster.config.site;
 
 import java.util.Locale;
 
-/** How far the copies from a site can be trusted. */
+/** How current the instances are that a mirror has copied from another site. */
 public enum SiteState {
     /** The mirror has contact, and copies all selected services. */
     CURRENT,

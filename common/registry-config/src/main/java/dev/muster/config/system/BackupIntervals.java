@@ -6,8 +6,8 @@ import java.time.Duration;
 /** The rules for {@link BackupNames#INTERVAL}, which the backup program, the command line and the nodes share. */
 public final class BackupIntervals {
     /**
-     * The minimum time that a round may take before it counts as late. With a shorter interval, a round may thus exceed
-     * the interval, so that a busy machine raises no false alarm.
+     * The minimum time that one run of the scheduled backup may take before it is considered late. If the backup interval is shorter than
+     * this, a run may exceed the interval, so that a heavily loaded machine raises no false alarm.
      */
     public static final Duration MIN_ROUND_TIME = Duration.ofMinutes(1);
 

@@ -11,20 +11,20 @@ public final class BackupNames {
     /** The newest durable revision in the folder. */
     public static final String REVISION = "revision";
 
-    /** The time between two regular backups. Followed backups have none. */
+    /** The time between two scheduled backups. Absent for a continuous backup ({@code muster backup follow}). */
     public static final String INTERVAL = "interval";
     /** When the newest good scheduled backup was started. */
     public static final String LAST_GOOD = "last-good";
-    /** The id of the epoch of the backup of {@link #LAST_GOOD}, in hexadecimal digits. Release 0.3.0 does not write it. */
+    /** The epoch id of the newest good backup, in hexadecimal digits. Release 0.3.0 does not write it. */
     public static final String EPOCH = "epoch";
     /**
-     * The fingerprint of the keyspaces and the feature level in the backup of {@link #REVISION}, in hexadecimal digits. Releases up to
-     * 0.6.0 do not write it, and save no backup after a change.
+     * The fingerprint of the keyspaces and the feature level in the newest backup, in hexadecimal digits. Releases up to 0.6.0 do not
+     * write it, and save no extra backup when keyspaces or the feature level change.
      */
     public static final String FINGERPRINT = "fingerprint";
     /**
-     * The fingerprint of roles, principals and credentials in the backup of {@link #REVISION}, in hexadecimal digits.
-     * Releases up to 0.7.0 do not write it, and save no backup after a change of access.
+     * The fingerprint of the roles, principals and credentials in the newest backup, in hexadecimal digits. Releases up to 0.7.0 do not
+     * write it, and save no extra backup when these change.
      */
     public static final String ACCESS = "access";
     /** The number of regular backups of other epochs in the folder; absent if there are none. */
@@ -32,7 +32,10 @@ public final class BackupNames {
     /** Why the last regular backup failed. */
     public static final String PROBLEM = "problem";
 
-    /** The id suffix of the instances that stay when their process ends. */
+    /**
+     * The id suffix of an additional instance that describes the last backup in a folder. That instance has no lease, so it stays when
+     * the backup process ends.
+     */
     public static final String LAST = "-last";
 
     private BackupNames() {}

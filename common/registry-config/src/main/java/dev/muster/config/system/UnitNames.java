@@ -13,7 +13,10 @@ public final class UnitNames {
     /** The key in the metadata of each report that lists further names and addresses of its host, separated by commas. */
     public static final String ALIASES = "aliases";
 
-    /** The host of the endpoint that each instance must have. It is reserved by RFC 2606, so no maintenance covers it. */
+    /**
+     * A placeholder host for the instances that hold unit reports, because every instance needs an endpoint. The name is reserved by RFC
+     * 2606, so the maintenance of a real host never includes these instances.
+     */
     public static final String PLACEHOLDER_HOST = "units.invalid";
 
     /**

@@ -9,7 +9,7 @@ import java.util.TreeMap;
  * The state of one unit, as its keeper publishes it in the metadata of an instance; see {@link UnitNames}. It has no text from a
  * program or a file, because that can contain secrets. Immutable.
  *
- * @param manifest the name of its manifest, which its copies share
+ * @param manifest the name of its manifest, which all replicas of the unit share
  * @param wanted false if an operator has stopped the unit
  * @param phase as in {@code muster keeper ps}
  * @param sinceMillis when the fault began, or else the phase, in epoch milliseconds
@@ -17,8 +17,8 @@ import java.util.TreeMap;
  * @param deployedBy who has deployed that release; empty if unknown
  * @param instance the instance that the keeper registers for it, as {@code NAMESPACE/SERVICE/ID}; empty if there is none
  * @param deploying whether a deployment is replacing its process
- * @param drift the file that differs from what runs
- * @param driftSinceMillis when the keeper noticed that; 0 without drift
+ * @param drift which file has changed since the running process was started, if any
+ * @param driftSinceMillis when the keeper noticed the drift; 0 without drift
  */
 public record UnitReport(
         String manifest,
@@ -32,7 +32,10 @@ public record UnitReport(
         boolean deploying,
         Drift drift,
         long driftSinceMillis) {
-    /** The maximum length of a value. Anybody who may register the service can write any metadata. */
+    /**
+     * The maximum length of a value that is read from the metadata. It is limited because anybody who may register the service can write
+     * arbitrary metadata.
+     */
     private static final int MAX_VALUE_CHARS = 400;
 
     private static final String MANIFEST = "manifest";
@@ -47,23 +50,26 @@ public record UnitReport(
     private static final String DRIFT = "drift";
     private static final String DRIFT_SINCE = "drift-since";
 
-    /** Why a wanted unit does not work. The keeper decides this, because only it knows the limits of the manifest. */
+    /**
+     * Why a unit that should be running does not work. The keeper determines the fault, because only the keeper knows the limits in the
+     * manifest.
+     */
     public enum Fault {
         NONE,
         /** The unit has used up its restart budget. */
         GAVE_UP,
         /** The unit exits again and again. */
         CRASH_LOOP,
-        /** The unit has not been ready for too long. A fault of a later release is read as this one. */
+        /** The unit has not been ready for too long. An unknown fault, written by a later release, is also read as this one. */
         NOT_READY,
         /** The keeper does not supervise the unit, because its manifest is invalid or missing. */
         INVALID
     }
 
-    /** A file that would change the unit at a later start. */
+    /** Which file of a unit differs from what its process runs with, so that the next start would change the unit. */
     public enum Drift {
         NONE,
-        /** A drift of a later release is read as this one. */
+        /** The manifest differs. An unknown kind of drift, written by a later release, is also read as this one. */
         MANIFEST,
         VARIABLES
     }

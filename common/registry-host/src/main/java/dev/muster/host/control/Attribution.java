@@ -6,7 +6,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Who deploys what, for the history and the events. It informs people, and nobody verifies it. Immutable.
+ * Who has deployed a release, and under which label, for the release history and the events. The values are only informational, and are
+ * not verified. Immutable.
  *
  * @param by the person or CI job; empty if unknown
  * @param label a name for the release, such as a version or a commit; empty if there is none

@@ -8,8 +8,8 @@ import java.util.Optional;
  * The answer while an earlier rollout is still running. The keeper has not executed the request, and the client retries it.
  *
  * @param state the state of that rollout
- * @param to the target of a running rollback of the same manifest. The client names it from then on, so that it does not roll back
- *     twice.
+ * @param to the target release, if the running rollout is a rollback of the same manifest. The client names this release in its retries,
+ *     so that it does not roll back a second step.
  */
 public record Busy(RolloutState state, Optional<String> to) implements RolloutAnswer.Result, HistoryAnswer {
     static Busy read(AnswerFields in) {

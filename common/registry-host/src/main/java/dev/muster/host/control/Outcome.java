@@ -5,10 +5,11 @@ import com.google.gson.JsonObject;
 import java.util.Optional;
 
 /**
- * The answer to a command that changes a unit, or cancels a rollout. The keeper does not wait for a start or a stop; clients poll with {@link Request.Ps}.
+ * The answer to a command that changes a unit, or cancels a rollout. The keeper answers without waiting for the unit to start or stop;
+ * clients poll with {@link Request.Ps}.
  *
  * @param said the result, as a sentence
- * @param start the number of the start that will be ready; keepers up to 0.2.0 omit it
+ * @param start the sequence number of the unit's start for whose readiness the client should wait; keepers up to 0.2.0 omit it
  * @param longestMillis the maximum time until the unit is ready or down
  * @param remark a further message for the operator
  */

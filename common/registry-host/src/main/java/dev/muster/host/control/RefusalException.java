@@ -4,7 +4,10 @@ package dev.muster.host.control;
 import com.google.gson.JsonObject;
 import java.util.List;
 
-/** The keeper refuses a request. The message is for the operator. The keeper throws it, and the client throws it again when it reads the answer. */
+/**
+ * Signals that the keeper refuses a request. The message is for the operator. The keeper throws this exception, and the client throws it
+ * again when it reads the answer.
+ */
 public final class RefusalException extends RuntimeException {
     private final List<String> copies;
 
@@ -22,13 +25,16 @@ public final class RefusalException extends RuntimeException {
         this.copies = List.copyOf(copies);
     }
 
-    /** Refuses a {@link Request.ForUnit} that names a manifest with copies. */
+    /** Returns the refusal of a {@link Request.ForUnit} that names a manifest with several copies (replicas) instead of one unit. */
     public static RefusalException hasCopies(String manifest, List<String> copies) {
         return new RefusalException(
                 "unit " + manifest + " has copies (expected: one of " + String.join(", ", copies) + ")", copies);
     }
 
-    /** Returns the copies for which the client can repeat the request; empty for any other refusal. */
+    /**
+     * Returns the unit names of the copies of the manifest, for each of which the client can repeat the request; empty for any other
+     * refusal.
+     */
     public List<String> copies() {
         return copies;
     }

@@ -119,7 +119,7 @@ public sealed interface Request<A extends Answer> {
     }
 
     /**
-     * Lists the units. Both options take the keeper longer, and keepers before 0.7.0 ignore them.
+     * Lists the units. Both options make the answer slower, and keepers before 0.7.0 ignore them.
      *
      * @param exposure asks for {@link UnitList#exposure}
      * @param maintenance asks for {@link UnitStatus#maintenance} and {@link UnitStatus#memoryBytes}; ignored with {@code exposure}

@@ -10,7 +10,8 @@ import java.util.Optional;
 
 /**
  * The status of one unit. An Optional is empty if the field does not apply to the unit, or if the keeper is too old to report it. A unit
- * with an invalid manifest has only a name, a phase and a note. An empty text means that there is nothing to report. {@link UnitStatusBuilder} creates one.
+ * with an invalid manifest has only a name, a phase and a {@code note}. An empty text means that there is nothing to report.
+ * {@link UnitStatusBuilder} creates one.
  *
  * @param unit the name
  * @param kind {@code service} or {@code technical}
@@ -18,19 +19,19 @@ import java.util.Optional;
  * @param phase see {@link UnitPhase}
  * @param pid the id of the serving process; 0 if there is none
  * @param sinceMillis when the phase began, in epoch milliseconds
- * @param starts the number of the last start
- * @param restarts the restarts that count against the budget
+ * @param starts the sequence number of the last start
+ * @param restarts the number of restarts that count against the restart budget
  * @param pausedUntilMillis the end of a pause, in epoch milliseconds; 0 if there is none
- * @param note what an operator has to look at
+ * @param note a message about a problem that needs an operator's attention
  * @param ports the ports by endpoint; a unit that is down keeps its last ones
  * @param routes the routes of a proxy
- * @param end says that the process was killed after its grace
+ * @param end a message if the process was killed because it did not exit within its grace period
  * @param changed whether the manifest has changes that apply at the next start
  * @param withheld whether the unit keeps its former manifest after an incomplete deployment
  * @param preparing whether the command {@code before} runs
- * @param unwatched what limits the detection of memory errors
+ * @param unwatched a message about what limits the keeper's detection of memory errors in this unit
  * @param probe why a probe of the serving process fails
- * @param memoryIncident the id of a memory incident after which the process serves on
+ * @param memoryIncident the id of a memory incident after which the process keeps serving
  * @param memoryLimitBytes {@code memory.limit} of the manifest
  * @param capHasNoEffect whether the manifest has {@code memory.cap}, but the keeper sees no JVM
  * @param sizes the heap of a JVM, and each size that has grown
@@ -182,7 +183,7 @@ public record UnitStatus(
      * @param origin where the size comes from, in words
      */
     public record Size(String option, Optional<Long> bytes, String origin) {
-        /** The origin of a size that a memory error has raised, and that stays in force. */
+        /** The value of {@code origin} for a size that the keeper has increased after a memory error, and that stays in force. */
         public static final String GROWN = "grown";
 
         static Size read(AnswerFields in) {

@@ -27,7 +27,10 @@ enum Verb {
     CANCEL,
     SHUTDOWN;
 
-    /** The prefix of the error message for an unknown command. Released keepers mark that error in no other way. */
+    /**
+     * The prefix of the error message for an unknown command. Clients have to match this prefix, because keepers of existing releases
+     * mark that error in no other way.
+     */
     static final String UNKNOWN_PREFIX = "do: ";
 
     /** Returns the verb with this text, or throws a {@link RefusalException}. */

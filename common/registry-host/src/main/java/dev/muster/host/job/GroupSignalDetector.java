@@ -8,14 +8,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An idle process that detects signals to a whole group of processes. Nobody has a reason to signal it by its id or its name, so a
- * signal that kills it was sent to a group. Neither Java nor a shell can learn this from the signal itself. Not thread-safe.
+ * Detects signals that were sent to a whole group of processes, which neither Java nor a shell can tell from the signal itself. It runs
+ * an idle helper process, the witness. Nobody has a reason to signal the witness by its id or its name, so a signal that kills it was
+ * sent to a group. Not thread-safe.
  */
 final class GroupSignalDetector implements AutoCloseable {
     /** Runs {@code cat}, which exits at EOF of its input and therefore does not outlive this process. */
     private static final List<String> COMMAND = HelperProcesses.bash("trap '' QUIT; exec cat", "witness", List.of());
 
-    /** How long a received signal is remembered. The launcher and the JVM both report the same signal within this time. */
+    /**
+     * For how long after the idle helper process has died of a signal that signal still counts as just received. The launcher and the JVM
+     * both report the same signal within this time.
+     */
     private static final Duration MEMORY = Duration.ofSeconds(1);
 
     private static final Duration STEP = Duration.ofMillis(2);
@@ -23,7 +27,7 @@ final class GroupSignalDetector implements AutoCloseable {
 
     private final List<String> command;
 
-    /** When a witness last ended with each exit code, as {@link System#nanoTime}. */
+    /** For each exit code, when the idle helper process last exited with it, as {@link System#nanoTime}. */
     private final Map<Integer, Long> ends = new HashMap<>();
 
     private Process process;
@@ -33,17 +37,20 @@ final class GroupSignalDetector implements AutoCloseable {
         this.process = HelperProcesses.start(command);
     }
 
-    /** Starts a witness of the signals to the process group of the caller, such as Ctrl-C. */
+    /** Starts a detector for signals to the process group of the caller, such as Ctrl-C. */
     static GroupSignalDetector ofGroup() {
         return new GroupSignalDetector(COMMAND);
     }
 
-    /** Starts a witness of the signals to all processes of a service. */
+    /**
+     * Starts a detector for signals to all processes of a service, as systemd sends them. Its helper process runs in a new session, so
+     * that signals to the caller's process group do not reach it.
+     */
     static GroupSignalDetector ofAll() {
         return new GroupSignalDetector(HelperProcesses.inNewSession(COMMAND));
     }
 
-    /** Returns whether the witness has just received this signal. */
+    /** Returns whether this signal has just killed the idle helper process, which means that it was sent to the whole group. */
     boolean saw(String signal) {
         awaitEchoOrEnd();
         replaceIfEnded();
@@ -59,8 +66,8 @@ final class GroupSignalDetector implements AutoCloseable {
     }
 
     /**
-     * Sends a byte to the witness, and waits briefly until it echoes it or exits. On a busy host, a signalled process may not have
-     * exited yet, but it no longer echoes.
+     * Sends a byte to the helper process, and waits briefly until the process echoes the byte or exits. On a heavily loaded host, a
+     * signalled process may not have exited yet, but it no longer echoes.
      */
     private void awaitEchoOrEnd() {
         try {

@@ -17,7 +17,10 @@ final class HelperProcesses {
 
     private HelperProcesses() {}
 
-    /** Returns the command that runs a script. With {@code -p}, bash ignores the start-up file and the options in the environment. Without {@code --norc}, it would read {@code .bashrc} in a command of ssh. */
+    /**
+     * Returns the command that runs a script. With {@code -p}, bash ignores the start-up file and the options in the environment.
+     * {@code --norc} keeps bash from reading {@code .bashrc}, which it does when it runs as a remote command of ssh.
+     */
     static List<String> bash(String script, String name, List<String> arguments) {
         return Stream.concat(Stream.of("bash", "--norc", "-pc", script, name), arguments.stream())
                 .toList();

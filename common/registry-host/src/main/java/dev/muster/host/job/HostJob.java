@@ -93,8 +93,8 @@ public final class HostJob implements Job, AutoCloseable {
     }
 
     /**
-     * Starts a new guard, unless the old one has already killed the job. A guard that has reached its deadline may finish first, so
-     * that it leaves no process stopped.
+     * Replaces the watchdog process with a new one, unless the old one has already killed the job. An old watchdog that has reached its
+     * deadline is given time to finish first, so that it leaves no process suspended by SIGSTOP.
      */
     private void replaceGuard(Duration limit) {
         JobWatchdog old = guard;

@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Finds the processes of a job: the first one, those with its mark, and the children of all these. A process that was found once
- * stays a member, whatever it does. Not thread-safe.
+ * Finds the processes of a job, called its members: the command's first process, the processes that have inherited the job's
+ * {@link Mark}, and the children of all these. A process that was found once stays a member, whatever it does. Not thread-safe.
  */
 final class JobProcesses {
     /** Limits the listings of one search, because other programs may start processes all the time. */
@@ -25,7 +25,7 @@ final class JobProcesses {
     /** The process ids that were already examined. Skipping them means that a search on a quiet host reads only the members. */
     private final Set<Long> examined = new HashSet<>();
 
-    /** Creates the members of a job, none of which was started before {@code notBefore}. */
+    /** Creates an empty set of members. Processes that started before {@code notBefore} are not considered. */
     JobProcesses(ProcessTable table, Mark mark, long notBefore) {
         this.table = table;
         this.mark = mark;

@@ -12,10 +12,10 @@ import java.util.stream.Collectors;
 /**
  * A watchdog process that kills the job if this process is killed, or is paused beyond a deadline. Not thread-safe.
  *
- * <p>It is a shell script, so that it needs little memory and {@code killall java} does not reach it. Each line of its input has
- * the seconds until the deadline, and the known members. At the deadline or at the end of its input, it finds the members as
- * {@link JobProcesses} does. It sends SIGSTOP to each one at once, so that none starts another process or orphans a child, and then
- * kills all.
+ * <p>The watchdog, also called the guard, is a shell script, so that it needs little memory and {@code killall java} does not reach it.
+ * Each line of its input has the seconds until the deadline, and the known processes of the job, its members. At the deadline or at the
+ * end of its input, it finds the members as {@link JobProcesses} does. It sends SIGSTOP to each one at once, so that none starts another
+ * process or orphans a child, and then kills all.
  *
  * <p>{@code muster lock} consists of three processes: the launcher, which starts the command; a JVM, which holds the
  * lock; and this guard, a shell script in a session of its own. If one or two of them are killed, the job still ends in
@@ -51,8 +51,9 @@ final class JobWatchdog {
             """;
 
     /**
-     * The script that runs before the command. It sets the mark, and then checks that the guard's input is still open. The guard
-     * closes its input before it searches for the mark, so a command that starts late either does not run or is found.
+     * The script that runs before the command. It sets the mark that identifies the processes of the job, and then checks that the
+     * watchdog's input is still open. The watchdog closes its input before it searches for marked processes, so a command that starts
+     * late either does not run or is found.
      */
     private static final String PREFIX = """
             ulimit -S -x "$1" 2>/dev/null
@@ -63,8 +64,8 @@ final class JobWatchdog {
             """;
 
     /**
-     * The maximum number of members in one line to the guard, which keeps the line shorter than a pipe's buffer. The guard finds
-     * the others itself.
+     * The maximum number of job processes that are listed in one line to the watchdog, which keeps the line shorter than a pipe's buffer.
+     * The watchdog finds the other processes itself.
      */
     private static final int MEMBERS_IN_A_LINE = 200;
 
@@ -72,12 +73,12 @@ final class JobWatchdog {
 
     private final Process process;
 
-    /** Starts a guard whose deadline is {@code limit} from now. */
+    /** Starts a watchdog process that kills the job after {@code limit}, unless the deadline is moved. */
     JobWatchdog(Mark mark, Duration limit) {
         process = HelperProcesses.start(HelperProcesses.inNewSession(command(mark, limit)));
     }
 
-    /** Returns the command of a guard. Without input, it kills the job at once. */
+    /** Returns the command line of a watchdog process. If its standard input is at EOF, the watchdog kills the job at once. */
     static List<String> command(Mark mark, Duration limit) {
         return HelperProcesses.bash(SCRIPT, "guard", List.of(Mark.VARIABLE, mark.toString(), seconds(limit)));
     }
@@ -87,7 +88,7 @@ final class JobWatchdog {
         return BigDecimal.valueOf(Math.max(1, time.toMillis()), 3).toPlainString();
     }
 
-    /** Returns the arguments to prepend to a command so that it runs under this guard. The fencing token may be empty. */
+    /** Returns the arguments to prepend to a command so that it runs under this watchdog. The fencing token may be empty. */
     List<String> prefix(Mark mark, String token) {
         return HelperProcesses.bash(PREFIX, "muster", List.of(mark.toString(), Long.toString(id()), token));
     }
@@ -96,7 +97,7 @@ final class JobWatchdog {
         return process.pid();
     }
 
-    /** Moves the deadline to {@code limit} from now. Returns false if the guard does not listen any more. */
+    /** Moves the deadline to {@code limit} from now. Returns false if the watchdog no longer reads its input. */
     boolean killAfter(Duration limit, List<HostProcess> members) {
         String line = members.stream()
                 .limit(MEMBERS_IN_A_LINE)
@@ -111,17 +112,17 @@ final class JobWatchdog {
         }
     }
 
-    /** Closes the guard's input, which makes it kill the job now, and waits briefly for it to exit. */
+    /** Closes the watchdog's input, which makes it kill the job now, and waits briefly for it to exit. */
     void killNow() {
         try {
             process.getOutputStream().close();
         } catch (IOException ended) {
-            // Flushing has failed: the guard has exited without reading the last line.
+            // Flushing has failed: the watchdog has exited without reading the last line.
         }
         HelperProcesses.ends(process, TIME_TO_KILL);
     }
 
-    /** Returns whether the guard has killed a process. */
+    /** Returns whether the watchdog has killed a process. */
     boolean hasKilled() {
         try {
             return process.getInputStream().available() > 0;
@@ -130,7 +131,7 @@ final class JobWatchdog {
         }
     }
 
-    /** Kills the guard without affecting the job. */
+    /** Kills the watchdog process without affecting the job. */
     void dismiss() {
         process.toHandle().destroyForcibly();
     }

@@ -18,8 +18,9 @@ import java.util.stream.Stream;
  * Lets {@code bin/muster} start the command, so that it inherits everything from the caller. The launcher is the parent of this
  * process, and {@link #VARIABLE} has its id and the descriptors of two pipes. Thread-safe.
  *
- * <p>This class sends two argument lists: the command of a guard, which the launcher runs if this process is killed; and the number
- * of typed arguments to append, followed by the arguments to put before them. A last empty line says that the job is over.
+ * <p>This class sends two argument lists: first the command of a watchdog, which the launcher runs to kill the job if this process is
+ * killed; then the number of arguments that the launcher appends from the end of its own command line, followed by the arguments to put
+ * before them. A last empty line says that the job is over.
  *
  * <p>The launcher sends lines: {@code started ID}, {@code ended}, and the names of the signals that it receives. If this process
  * exits with 0, the launcher exits with the command's exit code.

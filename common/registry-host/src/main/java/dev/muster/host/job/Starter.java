@@ -9,10 +9,11 @@ import java.util.function.Consumer;
 /** Starts the command of {@code muster lock}. Use it once. */
 public interface Starter {
     /**
-     * Returns a starter that uses the launcher, if that has stayed to start the command, and otherwise one that starts it from this
-     * process.
+     * Returns a starter that delegates to the launcher script {@code bin/muster}, if that is still running as the parent of this process.
+     * Otherwise returns a starter that starts the command from this process.
      *
-     * @param typed how many words at the end of the command are the last arguments of this process, and not from a file
+     * @param typed how many words at the end of the command were given directly as the last arguments of this process, and not in an
+     *     argument file
      * @throws IllegalArgumentException if the command would get other bytes than the caller has given
      */
     static Starter of(Map<String, String> environment, List<String> command, int typed) {
@@ -20,7 +21,10 @@ public interface Starter {
         return launcher.isEmpty() ? new DirectStarter(command) : LauncherStarter.connect(launcher, command, typed);
     }
 
-    /** Returns the id of the process that the caller has started. */
+    /**
+     * Returns the pid of the wrapper: the {@code muster lock} process that the caller has started, which is the launcher script or this
+     * JVM.
+     */
     long wrapper();
 
     /**

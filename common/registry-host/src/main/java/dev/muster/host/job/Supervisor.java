@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 /**
  * Lets a job run while a lock is held, and ends it before another process can acquire the lock. Use it once.
  *
- * <p>A daemon that the command has started keeps the lock. After 10 seconds, such processes are named on standard
- * error. On Linux, the job is managed with {@code /proc} and {@code setsid}.
+ * <p>The lock stays held as long as a daemon that the command has started is running. If such processes outlive the command by 10
+ * seconds, they are listed on standard error. On Linux, the job is managed with {@code /proc} and {@code setsid}.
  */
 public final class Supervisor {
     /** How a job has ended. */
@@ -28,8 +28,8 @@ public final class Supervisor {
     }
 
     /**
-     * The job gets the ttl divided by this number to shut down gracefully. The lock counts as lost after two thirds of the ttl, so
-     * this is half of the rest.
+     * The job's time to shut down gracefully is the TTL of the lock divided by this number. The lock is considered lost after two thirds
+     * of the TTL, so the job gets half of the remaining third.
      */
     private static final int PARTS_FOR_THE_END = 6;
 
@@ -48,7 +48,9 @@ public final class Supervisor {
     private final LongSupplier nanoTime;
     private final Consumer<String> messages;
 
-    /** Creates a supervisor for the lock of this name, which is certainly held for {@code remainingTime}. */
+    /**
+     * Creates a supervisor for the lock with this name. {@code remainingTime} returns for how much longer the lock is certain to be held.
+     */
     public Supervisor(
             String lock,
             Supplier<Duration> remainingTime,
@@ -81,7 +83,8 @@ public final class Supervisor {
             } else if (wrapper == Job.Wrapper.RUNS) {
                 wrapperRan = nanoTime.getAsLong();
             }
-            // A paused wrapper forwards no signals, so it loses the lock after the same time as a paused JVM.
+            // The wrapper, the process that the caller has started, forwards no signals while it is suspended. So the
+            // lock is then given up after the same time as when this JVM is suspended.
             Duration held =
                     min(remainingTime.get(), ttl.multipliedBy(2).dividedBy(3).minus(since(wrapperRan)));
             if (held.isNegative() || held.isZero() || job.wasKilled()) {

@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The files and directories of Muster on a host, each with the owner and the mode that it has with separate users. */
+/**
+ * The files and directories of Muster on a host, each with the owner and the mode that it has when the node, the backups and the services
+ * run as separate system users.
+ */
 public enum HostFile {
     CONFIGURATION("etc/muster", Ownership.of(ROOT, 0755)),
     SETTINGS("etc/muster/muster.yaml", Ownership.of(ROOT, 0644)),
@@ -17,13 +20,19 @@ public enum HostFile {
     VARIABLES("etc/muster/environment", Ownership.of(ROOT, 0600)),
     /** Starts the keeper on a host without systemd. */
     START_SCRIPT("etc/muster/start-keeper", Ownership.of(ROOT, 0755)),
-    /** Exists if the host has separate users. Says "converting" until all programs have them, and then "separate". */
+    /**
+     * Exists if the host runs Muster's programs as separate system users. Contains "converting" until all programs have their own user,
+     * and then "separate".
+     */
     LAYOUT("etc/muster/layout", Ownership.of(ROOT, 0644)),
     /** On the host of a node: all present and removed hosts, with the names of their certificates. */
     INVENTORY("etc/muster/inventory", Ownership.of(ROOT, 0644)),
     /** Records an unfinished command that has begun to put data on this host, so that it can be repeated after an interruption. */
     UNFINISHED("etc/muster/unfinished", Ownership.of(ROOT, 0644)),
-    /** Copies of the tokens that services could read before the conversion, until the tokens are revoked. */
+    /**
+     * Copies of the tokens that services could read before the host was converted to separate system users. They are kept until the
+     * tokens are revoked.
+     */
     EXPOSED_TOKENS("etc/muster/exposed-tokens", Ownership.of(ROOT, 0700)),
 
     TLS("etc/muster/tls", Ownership.of(ROOT, 0755)),
@@ -45,7 +54,10 @@ public enum HostFile {
     SERVICES_HOME("var/lib/muster-services", Ownership.of(Ownership.SERVICES, 0700)),
     NGINX_DATA("var/lib/muster-nginx", Ownership.of(Ownership.SERVICES, 0700)),
 
-    /** Has a directory for each deployed service, with its certificate, its variables and the notes of deployments. */
+    /**
+     * Has a directory for each deployed service, with its certificate, its variables and the files that record the state of its
+     * deployments.
+     */
     DEPLOYED("etc/muster/deployed", Ownership.of(ROOT, 0755)),
     /** Has a directory for each deployed service, with its releases. */
     RELEASES("opt/muster-releases", Ownership.of(ROOT, 0755)),

@@ -8,13 +8,19 @@ package dev.muster.host.layout;
  */
 public record Ownership(String user, String group, int mode) {
     public static final String ROOT = "root";
-    /** The user of units that name none. Before a conversion, it runs everything. */
+    /**
+     * The system user of units whose manifest names no user. On a host that has not been converted to separate users, all programs run as
+     * this user.
+     */
     public static final String SERVICES = "muster";
 
     public static final String NODE = "muster-node";
     public static final String BACKUPS = "muster-backup";
 
-    /** It has an underscore, because {@code muster-notifier} is the user of a deployed service with the name "notifier". */
+    /**
+     * The system user of the notifier. The name has an underscore, because {@code muster-notifier} is the user of a deployed service with
+     * the name "notifier".
+     */
     public static final String NOTIFIER = "muster_notifier";
 
     /** The ownership of the private key of the host's node. */
@@ -25,7 +31,7 @@ public record Ownership(String user, String group, int mode) {
         return new Ownership(user, user, mode);
     }
 
-    /** Whether a user who is only in the group of the same name can read the file. */
+    /** Whether the user {@code reader} can read the file, assuming that the user's only group has the user's name. */
     public boolean isReadableBy(String reader) {
         return (mode & (user.equals(reader) ? 0400 : group.equals(reader) ? 040 : 04)) != 0;
     }

@@ -21,8 +21,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends GET, and judges the status of the final response. A success needs the end of the headers, and for a checker also the
- * {@link HttpBody}. Confined to the event loop.
+ * Sends an HTTP GET request, and derives the outcome from the status of the final response. A probe passes only after the end of the
+ * headers, and a checker's probe also waits for the end of the {@link HttpBody}. Confined to the event loop.
  */
 final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
     private static final Pattern STATUS_LINE =
@@ -115,7 +115,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
 
     private void answer(ChannelHandlerContext context, ProbeOutcome outcome) {
         connection.answered(outcome);
-        // A keeper does not linger, because the wait would count against its timeout.
+        // A keeper's probe closes the connection at once, because the wait would count against its timeout.
         long linger = request.sender() == Sender.KEEPER ? 0 : LINGER_MILLIS;
         lingering = context.executor().schedule(() -> connection.end(outcome), linger, TimeUnit.MILLISECONDS);
     }
@@ -150,8 +150,8 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
     }
 
     /**
-     * Decides the outcome when the target has closed the connection. For a keeper, that also terminates an incomplete status line
-     * or headers.
+     * Decides the outcome when the target has closed the connection. For a keeper's probe, the close also counts as the end of an
+     * incomplete status line or of incomplete headers.
      */
     private void targetHasClosed(ChannelHandlerContext context) {
         boolean isKeeper = request.sender() == Sender.KEEPER;

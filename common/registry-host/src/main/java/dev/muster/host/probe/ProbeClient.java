@@ -38,7 +38,7 @@ public final class ProbeClient implements AutoCloseable {
         return () -> probe.connection.fail(CheckProblem.TIMEOUT);
     }
 
-    /** A connection, and the second one that may follow it within the same timeout. */
+    /** One running probe: its first connection and, if that fails, possibly a retry on a second connection within the same timeout. */
     private final class Probe {
         private final InetSocketAddress address;
         private final Consumer<ProbeOutcome> receiver;

@@ -78,7 +78,7 @@ final class ProbeConnection extends ChannelInboundHandlerAdapter {
         pipeline.addLast(this);
     }
 
-    /** Inserts a TLS handler before a protocol that has negotiated TLS in plaintext. */
+    /** Inserts a TLS handler before the handler {@code protocol}, after that has negotiated the switch from plaintext to TLS. */
     void beginTls(ChannelHandlerContext protocol) throws SSLException, GeneralSecurityException {
         protocol.pipeline().addBefore(protocol.name(), "tls", newTlsHandler(protocol.channel()));
     }
@@ -167,7 +167,7 @@ final class ProbeConnection extends ChannelInboundHandlerAdapter {
         end(new ProbeOutcome.Unknown(Throwables.getRootCause(cause).toString()));
     }
 
-    /** Sets the outcome, however the connection ends. */
+    /** Records the outcome that the target's answer has decided. It is reported regardless of how the connection ends afterwards. */
     void answered(ProbeOutcome outcome) {
         answer = outcome;
     }

@@ -10,7 +10,7 @@ import java.util.OptionalInt;
 public sealed interface ProbeOutcome {
     ProbeOutcome PASSED = new Passed(OptionalInt.empty());
 
-    /** The target is healthy. {@code redirect} is the status 3xx of its answer, which only a keeper accepts. */
+    /** The target is healthy. If it has answered with a redirect, which only a keeper accepts, {@code redirect} has the 3xx status. */
     record Passed(OptionalInt redirect) implements ProbeOutcome {}
 
     /** The check has not passed. {@code detail} is for the log: one short line of ASCII, which may quote the target, or an empty string. */

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * The TLS settings of a probe. It sends the server name (SNI) as most clients do. The JDK alone would send no name without a dot,
  * and would neither send nor accept one with an underscore. Immutable.
  *
- * <p>With a server name, or a host name with an underscore, each probe makes a full handshake. Other probes resume a
- * TLS session for up to 60 s.
+ * <p>If {@code serverName} is set, or the host name has an underscore, each probe makes a full handshake. Other probes resume a TLS
+ * session for up to 60 s.
  *
  * @param engines the source of engines, which decides which authorities are trusted
  * @param host the host of the target
@@ -62,8 +62,8 @@ public record ProbeTls(Engines engines, String host, String serverName, boolean 
 
     SSLEngine newEngine(ByteBufAllocator allocator) throws SSLException, GeneralSecurityException {
         SNIServerName sni = sni();
-        // Allow session resumption only for ordinary names. Many targets share a server name, and a session of one must
-        // not hide the certificate of another.
+        // Allow session resumption only for a plain host name, without a configured server name. Many targets share a
+        // server name, and a session with one of them must not hide the certificate of another.
         SSLEngine engine = engines.create(allocator, isOrdinary() ? name() : null, sni instanceof UncheckedName);
         SSLParameters parameters = engine.getSSLParameters();
         if (sni != null && sendsName) {

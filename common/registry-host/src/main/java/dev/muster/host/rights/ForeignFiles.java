@@ -35,7 +35,10 @@ public final class ForeignFiles {
         return new ForeignFiles(Path.of("/proc", Long.toString(pid), "root"));
     }
 
-    /** Opens a regular file for positional reads. The path may lead to any file, so its content must not be passed to the unit. */
+    /**
+     * Opens a regular file for positional reads. The unit's user may have redirected the path to any file that the keeper can read, so
+     * the content must not be passed to the unit.
+     */
     public FileChannel open(Path file) throws IOException {
         if (!UserIds.keeperIsRoot()) {
             if (!Files.isRegularFile(onHost(file))) {
@@ -54,7 +57,10 @@ public final class ForeignFiles {
         return readAndClose(open(file), maxBytes);
     }
 
-    /** Reads the beginning of a file whose content reaches a unit. A link of a user may lead only into a directory of that user. */
+    /**
+     * Reads up to {@code maxBytes} from the start of a file whose content will be passed to a unit. Fails if the path has a symbolic link
+     * that a user other than root can change, unless the file is in a directory of that same user.
+     */
     public static byte[] readForUnit(Path file, int maxBytes) throws IOException {
         ResolvedPath target = ResolvedPath.of(file);
         try (PinnedDirectory directory = PinnedDirectory.open(HOST.root, target.directory())) {
@@ -110,7 +116,10 @@ public final class ForeignFiles {
         HOST.change(file, (directory, name) -> directory.replace(name, content));
     }
 
-    /** Creates an empty file for a user, who may have mounted any directory at that place. */
+    /**
+     * Creates an empty file on behalf of a user. That user may have mounted any directory at this path, so a keeper that runs as root
+     * requires a directory that belongs to the user or is writable by its group or by all.
+     */
     public void createFor(int user, Path file) throws IOException {
         if (!UserIds.keeperIsRoot()) {
             Files.createFile(onHost(file));

@@ -67,7 +67,10 @@ public final class ResolvedPath {
         return new ResolvedPath(HOST_ROOT, path);
     }
 
-    /** Like {@link #of}, and also counts who can change the file or directory itself. */
+    /**
+     * Resolves a path like {@link #of}, and also records the users who can modify the file or directory itself, not only redirect the
+     * path.
+     */
     public static ResolvedPath withContent(Path path) throws IOException {
         ResolvedPath resolved = of(path);
         Entry target = Entry.of(resolved.real);
@@ -76,12 +79,12 @@ public final class ResolvedPath {
         return resolved;
     }
 
-    /** Why a user besides root controls the path; empty if none does. */
+    /** Returns why a user other than root can change where the path leads, for an error message; empty if no such user can. */
     public Optional<String> controlByOthers() {
         return controls.stream().map(Control::reason).findFirst();
     }
 
-    /** Why this user may control the path; empty if the user does not. */
+    /** Returns why this user may be able to change where the path leads, for an error message; empty if the user cannot. */
     public Optional<String> controlBy(int user) {
         return controls.stream()
                 .filter(control -> control.user == user || control.user == ANYONE)

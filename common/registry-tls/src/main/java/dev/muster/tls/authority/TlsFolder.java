@@ -44,7 +44,10 @@ public final class TlsFolder {
         this.folder = folder;
     }
 
-    /** Returns whether a certificate could not be stored under this name, because another file has the same name. */
+    /**
+     * Returns whether a certificate cannot have this name, because its file would collide with the authority's certificate or with a key
+     * file.
+     */
     public static boolean isReserved(String name) {
         return name.equals(AUTHORITY) || (name + SUFFIX).endsWith(KEY_SUFFIX);
     }

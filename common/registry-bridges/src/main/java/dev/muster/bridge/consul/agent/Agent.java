@@ -18,14 +18,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The emulated Consul agent of one client: the instances that were registered from its address, as far as it may change them. It must
- * not learn whether others exist. Thread-safe.
+ * The emulated Consul agent of one client. It has the instances that were registered from the client's address and that the client may
+ * change. The client must not learn whether other instances exist. Thread-safe.
  *
- * <p>An id with characters that this registry does not allow is shortened and gets a hash. A caller on loopback has the
- * address {@code advertise} of the node, unless that is on loopback, too.
+ * <p>An id with characters that this registry does not allow is shortened and gets a hash. For a client that connects over loopback, the
+ * address of the agent is the node's setting {@code advertise}, unless that is a loopback address, too.
  */
 record Agent(String address, BridgeCaller caller, AgentIndex index) {
-    /** Returns the instances. Those of the client's own principal come first, so that no other one can take the place of an id. */
+    /**
+     * Returns the instances of this agent. Those that the client's own principal owns come first, so that another principal cannot shadow
+     * them by registering the same id.
+     */
     List<AgentInstance> instances(RegistryState state) {
         return find(state, new Query.OfAgent(address));
     }
@@ -56,7 +59,7 @@ record Agent(String address, BridgeCaller caller, AgentIndex index) {
         return findCheck(state, id).orElseThrow(() -> unknown("check", id));
     }
 
-    /** Returns the error for an id that the agent does not have. Its first words are those of Consul. */
+    /** Returns the error for an id that the agent does not have. The message begins with the same words as Consul's. */
     Rejection unknown(String kind, String id) {
         return Rejection.of(
                 Reason.REASON_NOT_FOUND,
@@ -65,8 +68,9 @@ record Agent(String address, BridgeCaller caller, AgentIndex index) {
     }
 
     /**
-     * Returns a state with all writes that have been acknowledged, or fails. A client takes a missing instance for a lost one, so an
-     * older state will not do. A keep-alive without leases returns the revision of the leader, and needs no permission to read.
+     * Completes with a state that contains all acknowledged writes, or fails. An older state could lack an instance, and the client would
+     * conclude that its registration was lost. The leader's revision is obtained by a keep-alive without leases, because that call needs
+     * no permission to read.
      */
     CompletableFuture<RegistryState> newest() {
         return caller.call(LeasesGrpc.getKeepAliveMethod(), KeepAliveRequest.getDefaultInstance())

@@ -22,11 +22,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets clients of Consul register themselves. They expect an agent on each host, at which an id is unique. Here the address of the
- * client stands for its agent, at all nodes. Thread-safe.
+ * Lets Consul clients register themselves. They expect a Consul agent on each host, and their ids are unique only per agent. This bridge
+ * therefore emulates one agent per client address, which is the same at all nodes. Thread-safe.
  *
- * <p>This has a setting of its own, so that an upgrade does not open a bridge for writes. A service without any check
- * is refused, because nothing would notice its end.
+ * <p>Registration is enabled by a separate setting, {@code consul.registration}, so that an upgrade does not make a read-only bridge
+ * accept writes. A service without any check is refused, because nothing would notice when its process ends.
  */
 public final class AgentBridge implements HttpBridge {
     private static final Logger LOG = LoggerFactory.getLogger(AgentBridge.class);

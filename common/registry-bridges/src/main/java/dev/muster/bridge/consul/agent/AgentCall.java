@@ -7,7 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** The calls of an agent that are supported. A path that ends with a slash is followed by an id. The first that matches counts. */
+/**
+ * The supported calls of Consul's agent API. A path that ends with a slash is followed by an id. A request is mapped to the first
+ * constant whose path matches.
+ */
 enum AgentCall {
     REGISTER("PUT", "service/register"),
     DEREGISTER("PUT", "service/deregister/"),
@@ -38,7 +41,7 @@ enum AgentCall {
         return method;
     }
 
-    /** Returns the id in a path of this call, which may contain slashes. */
+    /** Returns the decoded service id or check id at the end of the requested path. The id may contain slashes. */
     String id(String requested) {
         String encoded = requested.substring(path.length());
         try {

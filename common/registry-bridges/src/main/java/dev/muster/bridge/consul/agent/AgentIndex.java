@@ -14,9 +14,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Finds the instances that clients of Consul have registered, because their calls name no service. The index follows the newest state
- * that it has seen, and decodes each change once. Threads may still bring an older state. They get the instances as that state has
- * them, without those that have been removed since. Thread-safe.
+ * Indexes the instances that Consul clients have registered by agent, service id and check id, because agent calls do not name the
+ * service. The index reflects the newest state that it has seen, and decodes each change once. A caller that passes an older state gets
+ * the instances as they were in that state, except those that have been removed since. Thread-safe.
  */
 public final class AgentIndex {
     /** What a client can ask for. */

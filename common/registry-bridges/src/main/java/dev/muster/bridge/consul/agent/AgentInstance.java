@@ -27,7 +27,7 @@ public record AgentInstance(InstanceRecord record, ConsulEntry entry) {
 
     /** Returns the instance with its entry; empty if another kind of client has registered it. */
     static Optional<AgentInstance> of(InstanceRecord record) {
-        // The first condition saves decoding most other instances.
+        // The cheap test for '@' avoids decoding most instances that no Consul client has registered.
         return record.id().indexOf(AT) < 0
                 ? Optional.empty()
                 : ConsulEntry.of(record.toInstance())
@@ -36,8 +36,8 @@ public record AgentInstance(InstanceRecord record, ConsulEntry entry) {
     }
 
     /**
-     * Returns the id in this registry, {@code ID@AGENT}. Consul accepts any text as an id. If this registry does not, the result has
-     * the letters and digits of that text, and its hash.
+     * Returns the instance id in this registry, {@code ID@AGENT}. Consul accepts any text as an id. If {@code ID@AGENT} is not valid in
+     * this registry, the result consists of its letters and digits, and its hash.
      */
     static String instanceId(String id, String agent) {
         String plain = id + AT + agent;
@@ -52,7 +52,10 @@ public record AgentInstance(InstanceRecord record, ConsulEntry entry) {
                 + hash.substring(0, HASH_CHARS);
     }
 
-    /** Whether the check has had no heartbeat in its TTL, and the status does not say so yet. An instance that drains goes on draining. */
+    /**
+     * Whether the instance has to be marked as down: its check has had no heartbeat within the TTL, and its status is not DOWN yet. False
+     * for a draining instance, which keeps that status.
+     */
     public boolean isOverdue(RegistryState state) {
         return isMissed(state) && record.storedStatus() != Status.STATUS_DOWN && !isInMaintenance();
     }

@@ -32,28 +32,29 @@ import java.util.function.Supplier;
 /**
  * Changes instances for one client of Consul. Thread-safe.
  *
- * <p>An instance with a TTL has two leases, and a heartbeat renews both with one keep-alive. It is registered under a long one, whose end
- * removes it. The short one has the TTL of the check and no instance. When that has ended, the leader marks the instance as down,
- * and the next heartbeat gets a new one. So no node measures a time of its own, and checks have all guarantees of leases.
+ * <p>An instance with a TTL check has two leases, and a heartbeat renews both with one keep-alive. The instance is registered under the
+ * long lease, and is removed when that lease expires. The short lease has the TTL of the check and no instance. When the short lease has
+ * expired, the leader marks the instance as down, and the next heartbeat obtains a new short lease. So no node needs a timer for checks,
+ * and checks have all guarantees of leases.
  *
  * <p>An instance without a TTL has no lease, see {@link ProbedRegistration}.
  *
  * <p>The maintenance mode of Consul is the stored status DRAINING, whoever has set it. Heartbeats and registrations leave it as it is. The
  * maintenance of this registry is separate, and no client of Consul ends it.
  *
- * <p>Clients repeat a call that takes too long. So that this does not add to an overload, a call that its client has given up gets no
- * lease, and a registration that changes nothing only renews the leases.
+ * <p>Clients retry a call that takes too long. To keep retries from adding to an overload, no lease is granted for a call whose client
+ * has closed the connection, and a registration that changes nothing only renews the leases.
  *
- * <p>A registration of a known id replaces the instance, and keeps its status. Only a heartbeat that changes the status
- * is written to the log. Without a leader, no call gets 404 or an empty list.
+ * <p>A registration of a known id replaces the instance, and keeps its status. Only a heartbeat that changes the status is written to the
+ * Raft log. While there is no leader, no call is answered with 404 or an empty list.
  *
- * <p>The time until the removal counts from the last heartbeat that was not critical. Without
+ * <p>The time until an instance is removed counts from the last heartbeat that was not critical. Without
  * {@code DeregisterCriticalServiceAfter}, it is an hour from the last heartbeat of any kind.
  */
 final class AgentWrites {
-    /** From this level on, each leader marks instances as down. */
+    /** The feature level that registrations need. From this level on, every leader marks an instance as down when it misses its TTL. */
     private static final int FEATURE_LEVEL = FeatureLevels.CONSUL_REGISTRATION;
-    /** How often a change is tried while others change the same instance. */
+    /** The maximum number of attempts for a change that conflicts with concurrent changes of the same instance. */
     private static final int MAX_ATTEMPTS = 4;
     /** After these errors it is certain that a registration was not executed. */
     private static final Set<Reason> REFUSALS =
@@ -69,7 +70,7 @@ final class AgentWrites {
         this.caller = agent.caller();
     }
 
-    /** Registers an instance, or replaces the one with its id. As in Consul, the check of that one keeps its status. */
+    /** Registers an instance, or replaces the one with the same id. As in Consul, the check of a replaced instance keeps its status. */
     CompletableFuture<?> register(PostedService posted) {
         RegisterRequest first = RegisterRequest.newBuilder()
                 .setInstance(posted.with(Status.STATUS_STARTING, posted.entry()))
@@ -101,7 +102,7 @@ final class AgentWrites {
         });
     }
 
-    /** Completes with whether both leases of the instance still exist. */
+    /** Renews both leases of the instance. Completes with whether both still exist. */
     private CompletableFuture<Boolean> renew(AgentInstance instance) {
         KeepAliveRequest leases = KeepAliveRequest.newBuilder()
                 .addLeases(instance.entry().check().lease())
@@ -186,8 +187,8 @@ final class AgentWrites {
         return retry(
                 () -> agent.newest().thenCompose(state -> {
                     AgentInstance instance = agent.service(state, id);
-                    // An instance without a TTL returns to STARTING: only a checker knows whether a check without a
-                    // result has run.
+                    // After the maintenance, an instance without a TTL returns to STARTING. A check without a stored
+                    // result has either passed or not run yet, and only a checker knows which.
                     Status afterwards =
                             instance.hasTtl() ? status(instance.checkStatus(state)) : Status.STATUS_STARTING;
                     Status status = enable ? Status.STATUS_DRAINING : afterwards;
@@ -196,7 +197,7 @@ final class AgentWrites {
                 MAX_ATTEMPTS);
     }
 
-    /** Takes a heartbeat. Writes to the log only if it changes the status of the check. */
+    /** Processes a heartbeat. Writes to the Raft log only if the heartbeat changes the status of the check. */
     CompletableFuture<?> heartbeat(String checkId, CheckStatus reported) {
         return retry(
                 () -> agent.findCheck(caller.state(), checkId)
@@ -208,8 +209,8 @@ final class AgentWrites {
     }
 
     /**
-     * Renews the leases of {@code seen}, which may be outdated, and then compares it with the state at the revision of the leader's
-     * answer.
+     * Renews the leases of {@code seen}, a possibly outdated version of the instance. Then reads the instance again, at the revision that
+     * the leader has returned for the renewal, and updates it if the heartbeat changes it.
      */
     private CompletableFuture<Void> heartbeat(AgentInstance seen, CheckStatus reported) {
         ConsulEntry.Check check = seen.entry().check();
@@ -276,8 +277,8 @@ final class AgentWrites {
     }
 
     /**
-     * Ends the leases that an instance had, unless they serve other instances. Their ids come from the instance, which other clients
-     * can write.
+     * Revokes the leases of a removed or replaced instance, unless other instances are registered under them. That has to be checked
+     * because the lease ids come from the instance, which other clients can write.
      */
     private void revokeLeases(AgentInstance former) {
         RegistryState state = caller.state();

@@ -24,7 +24,7 @@ import java.util.function.BiFunction;
  * Reads a JSON object of a request as Consul does: the case of a name and underscores in it do not matter, and null, an empty text
  * and zero mean that a field is absent. Not thread-safe.
  *
- * @param path the start of the names of its fields in errors
+ * @param path the prefix for the names of the object's fields in error messages
  */
 record Fields(String path, JsonObject object) {
     /** Longer names are not checked for misspellings, because none of them is close to a field name of Consul. */
@@ -46,7 +46,8 @@ record Fields(String path, JsonObject object) {
     }
 
     /**
-     * Describes the first field with a value whose name is close to that of a missing one.
+     * Describes the first field that is probably misspelt: it has a value, and its name is close to that of a known field that is
+     * missing.
      *
      * @param known the fields that Consul has in this object
      */

@@ -16,9 +16,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides which of the checks in a registration counts: the one with a TTL, or else the only one, which checkers run. Immutable.
+ * Selects the one check of a Consul registration that takes effect: the check with a TTL, or else the only check, which checkers then
+ * run. Immutable.
  *
- * <p>A TTL of less than a second counts as a second. {@code agent/checks} says that the other checks are ignored.
+ * <p>A TTL of less than a second counts as a second. All other checks are ignored, and the response to {@code agent/checks} says so.
  * Names, notes and the output of heartbeats are not stored, but count towards the size of a request.
  *
  * @param check the check, still without its lease
@@ -38,7 +39,7 @@ record PostedCheck(ConsulEntry.Check check, int removalMillis, Optional<PostedPr
             + " set health-check-url to an absolute URL";
 
     private static final String TTL = "TTL";
-    /** The fields that make a check one that Consul runs. */
+    /** The fields that declare a check which the Consul agent would run itself, as opposed to a TTL check. */
     private static final List<String> OTHER_KINDS = List.of(
             "HTTP", "TCP", "UDP", "GRPC", "H2PING", "Args", "ScriptArgs", "OSService", "AliasService", "AliasNode");
 
@@ -160,7 +161,7 @@ record PostedCheck(ConsulEntry.Check check, int removalMillis, Optional<PostedPr
         return Comparators.max(ttl, MIN_TTL);
     }
 
-    /** Names the kinds of checks without a TTL. */
+    /** Returns the kinds of those checks that Consul would run itself, such as HTTP and TCP, separated by commas. */
     private static String kinds(List<Fields> checks) {
         return OTHER_KINDS.stream()
                 .filter(kind -> checks.stream().anyMatch(check -> check.has(kind)))

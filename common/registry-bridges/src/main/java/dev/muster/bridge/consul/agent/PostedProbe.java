@@ -23,9 +23,9 @@ import java.util.regex.Pattern;
  * A check by HTTP, TCP or gRPC in a registration, converted for checkers. A check that they would run differently from Consul is
  * refused. Immutable.
  *
- * <p>Without its headers or its method, a check would fail for a reason that nobody sees. Its host has to be that of
- * the service, so that the registry lists every address that is probed. {@code localhost} is not read as that host,
- * because such a port is often closed to others.
+ * <p>If checkers ran a check without its headers or with another method, it would fail for a reason that nobody sees. The target of the
+ * check has to be on the host of the service, so that the registry lists every address that is probed. {@code localhost} is not accepted
+ * as a name for that host, because a port on localhost is often closed to other hosts.
  *
  * @param endpoint what is probed: the main endpoint of the instance, or a further one at the same host
  */
@@ -42,7 +42,7 @@ record PostedProbe(Check check, Endpoint endpoint) {
     private static final int HTTP_PORT = 80;
     private static final int HTTPS_PORT = 443;
 
-    /** Where a probe goes. {@code keys} are those of the check that depend on its kind. */
+    /** The target of a probe. {@code keys} has the settings of the check that are specific to its kind, such as the path for HTTP. */
     private record Target(String protocol, String address, int defaultPort, Map<String, String> keys) {}
 
     /** Reads a check of this kind. {@code main} is the endpoint of the service. */
@@ -135,7 +135,7 @@ record PostedProbe(Check check, Endpoint endpoint) {
         Map<String, String> keys = new HashMap<>(target.keys());
         keys.put(kind.key(), endpoint.getName());
         time(posted, "Interval", Check.MIN_EVERY, Check.MAX_EVERY).ifPresent(time -> keys.put("every", time));
-        // The longest timeout is the default of Consul.
+        // The default timeout is the longest one that checkers allow, which equals Consul's default.
         keys.put(
                 "timeout",
                 time(posted, "Timeout", Check.MIN_TIMEOUT, Check.MAX_TIMEOUT).orElse(Values.text(Check.MAX_TIMEOUT)));

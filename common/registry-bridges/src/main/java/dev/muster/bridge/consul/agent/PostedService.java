@@ -25,8 +25,8 @@ import java.util.Optional;
 /**
  * The registration that a client sends, converted for this registry. Immutable.
  *
- * @param instance the instance, without its status and its entry
- * @param entry the entry, whose check has no lease yet
+ * @param instance the instance, still without its status and without the metadata entry for {@code entry}
+ * @param entry the Consul-specific data, whose check has no lease yet
  * @param removalMillis the time after the last heartbeat after which the instance is removed; 0 without a TTL
  */
 record PostedService(Instance instance, ConsulEntry entry, int removalMillis) {
@@ -52,7 +52,7 @@ record PostedService(Instance instance, ConsulEntry entry, int removalMillis) {
             "Namespace",
             "Partition");
 
-    /** Reads a registration. {@code namespace} counts unless the body names one; empty means the default. */
+    /** Reads a registration. {@code namespace} is used unless the body names one; if it is empty, the default namespace is used. */
     static PostedService of(Fields posted, String agent, String namespace) {
         try {
             return read(posted, agent, namespace);
@@ -63,7 +63,10 @@ record PostedService(Instance instance, ConsulEntry entry, int removalMillis) {
         }
     }
 
-    /** Describes the first field of a registration that is probably misspelt, so that a default counts instead. */
+    /**
+     * Describes the first field of a registration that is probably misspelt. Such a field is ignored, and the intended field gets its
+     * default.
+     */
     static Optional<String> misspelling(Fields posted) {
         return posted.misspelling(FIELDS)
                 .or(() -> posted.object("Check").misspelling(PostedCheck.FIELDS))

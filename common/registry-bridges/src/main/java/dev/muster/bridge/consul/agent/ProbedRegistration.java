@@ -16,14 +16,15 @@ import dev.muster.v1.Status;
 import java.util.Optional;
 
 /**
- * Decides what the registration of a service without a TTL writes. Its instance has no lease, and checkers set its
- * status. Stateless.
+ * Builds the register request for a Consul service without a TTL check. Its instance has no lease, and checkers set its status.
+ * Stateless.
  *
- * <p>Without a checker a new check is refused, because the application would start and never get a call. An instance
- * that fails is not removed by default, because Spring does not register again.
+ * <p>A new check is refused if no checker would run it, because the application would start and never get a call. An instance that fails
+ * is not removed by default, because Spring does not register again.
  *
- * <p>An instance is starting until its check passes: when it is new, after a maintenance, and when it is registered
- * again with another check or address, or while it is down. Its metadata has to leave 256 bytes for the result.
+ * <p>An instance gets the status STARTING, until its check passes, in these cases: it is new, its maintenance has ended, it is registered
+ * again with another check or address, or it is registered again while it is down. Its metadata has to leave 256 bytes for the result of
+ * the check.
  */
 final class ProbedRegistration {
     private static final String LONGEST_RESULT = "x".repeat(CheckResult.MAX_BYTES - CheckResult.METADATA_KEY.length());
@@ -50,7 +51,8 @@ final class ProbedRegistration {
         }
         Instance current = same.get();
         if (current.getStatus() == Status.STATUS_DOWN) {
-            // Probably a new process. As a new incarnation, it is not removed for the failures of the former one.
+            // An instance that registers again while it is down is probably a new process. It becomes a new
+            // incarnation, so that it is not removed for the failed checks of the former process.
             return Optional.of(request(next.setStatus(Status.STATUS_STARTING)));
         }
         next.setStatus(current.getStatus());
