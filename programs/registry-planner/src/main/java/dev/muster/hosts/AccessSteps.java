@@ -12,15 +12,24 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/** Changes members and access as the operator, on the host of a node. */
+/**
+ * Executes the steps that change the cluster's members or access rights. They run on the host of a node, with the
+ * operator's certificate.
+ */
 record AccessSteps(StepContext context) {
     private static final int MAX_TOKENS_PER_HOST = 1000;
-    /** So many of the longest tokens fit into a request, even if each character is escaped. */
+    /**
+     * The number of tokens that fit into one request, even if all have the maximum length and each character is
+     * escaped.
+     */
     private static final int TOKENS_PER_REQUEST = 200;
 
     private static final Pattern TOKEN = Pattern.compile("\\p{Graph}{1,4096}");
 
-    /** Runs a command of {@code muster tour}. {@code consequence} is that of a failure. */
+    /**
+     * Runs a subcommand of the hidden command {@code muster tour} on a host. If it fails, the command ends with a
+     * message that begins with {@code consequence}.
+     */
     void change(String host, String command, List<String> names, String consequence) {
         run(host, tour(host, command, names), context.terminal()::printError, Failure.incomplete(consequence));
     }
@@ -50,7 +59,10 @@ record AccessSteps(StepContext context) {
                 failure);
     }
 
-    /** Revokes, on the given host, the tokens that services could read on the targets. */
+    /**
+     * Collects from the targets the tokens that services could read there, and revokes them with a request to
+     * {@code host}.
+     */
     void revokeTokens(List<String> targets, String host) {
         List<String> tokens = new ArrayList<>();
         context.hosts()
@@ -79,7 +91,10 @@ record AccessSteps(StepContext context) {
         context.hosts().everywhere(targets, new HostChange.ForgetExposedTokens());
     }
 
-    /** Asks the first target for the access in a restored cluster, and all for the keyspaces of their services. */
+    /**
+     * Asks the first target which certificates the restored cluster admits, and all targets for the keyspaces of their
+     * services.
+     */
     void askAfterRestore(List<String> targets) {
         context.ask(Topic.ACCESS, targets.subList(0, 1), tour(targets.get(0), "list-access", List.of()));
         context.ask(Topic.KEYSPACES, targets, new HostQuery.ListKeyspaces());

@@ -166,7 +166,10 @@ final class ArgumentParser {
         };
     }
 
-    /** Takes the next word. No refusal quotes it unless it is a file, because somebody may give the secret URL itself. */
+    /**
+     * Takes the next word as the name of the file with the webhook URL. An error message quotes the word only if it
+     * names a file, because somebody may pass the secret URL itself by mistake.
+     */
     private List<String> urlFile() {
         String name = Objects.requireNonNullElse(words.poll(), "");
         require(
@@ -185,7 +188,10 @@ final class ArgumentParser {
         return List.of();
     }
 
-    /** Takes the next word. A refusal has the form "WHERE VALUE (expected: EXPECTED)", with {@code missing} for no value. */
+    /**
+     * Takes the next word as the value of an option. An invalid value is refused with the message "WHERE VALUE
+     * (expected: EXPECTED)", in which {@code missing} stands for VALUE if there is no next word.
+     */
     private List<String> value(Predicate<String> isValid, String where, String missing, String expected) {
         String value = Objects.requireNonNullElse(words.poll(), "");
         require(
@@ -224,7 +230,10 @@ final class ArgumentParser {
         requireHosts(!hosts.isEmpty() && hosts.size() <= most, "1 to " + most);
     }
 
-    /** Takes the hosts that leave and join from the front of the list. */
+    /**
+     * Builds the arguments. For add, remove and replace, the first hosts of the list are the one that leaves and the
+     * one that joins.
+     */
     private Arguments withRolesOfHosts() {
         boolean adds = is("add") && !options.containsKey(Option.SERVICES);
         requireHosts(!adds || hosts.size() >= 2, "NEW HOST...");

@@ -21,7 +21,10 @@ import java.util.regex.Pattern;
 
 /** {@code hosts.sh backup}: copies the newest regular backup of some hosts to this machine. It needs no running node. */
 record BackupFetch(Hosts hosts, Terminal terminal, Distribution distribution) {
-    /** The name of a backup, which contains its time, and its size. */
+    /**
+     * Matches a host's answer about its newest backup: the file name, which contains the time of the backup, and the
+     * size in bytes.
+     */
     private static final Pattern OFFER =
             Pattern.compile("(muster-\\d{4}-\\d\\d-\\d\\dT\\d{6}Z(?:\\.after-change)?\\.backup) (\\d{1,15})");
 
@@ -69,7 +72,10 @@ record BackupFetch(Hosts hosts, Terminal terminal, Distribution distribution) {
                         + " (expected: the hosts that \"hosts.sh setup\" names for backups)");
     }
 
-    /** Replaces the file only by a backup that is whole. Only its owner can read it. */
+    /**
+     * Downloads and verifies a backup, and only then replaces {@code file} with it. Only its owner can read the new
+     * file. Returns the reason of a failure.
+     */
     private Optional<String> fetch(Offer offer, Path directory, Path file) throws IOException, InterruptedException {
         if (offer.bytes() > Files.getFileStore(directory).getUsableSpace()) {
             return Optional.of(directory + " has no room for " + offer.bytes() + " bytes");

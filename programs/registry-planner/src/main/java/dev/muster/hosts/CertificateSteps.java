@@ -18,7 +18,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Changes the operator's directory of certificates, and gives hosts theirs. */
+/** Executes the steps that change the operator's TLS directory, and that install certificates on hosts. */
 record CertificateSteps(StepContext context) {
 
     /** A node reloads its certificates when a connection opens at least 5 s after its last check. */

@@ -5,7 +5,10 @@ import dev.muster.hosts.request.HostQuery;
 import dev.muster.hosts.ssh.Answer;
 import java.util.List;
 
-/** The lock of one service in the registry. A host holds it until its connection ends, because this machine may lack a certificate. */
+/**
+ * The registry lock that prevents concurrent changes of one service. A host holds the lock for the operator's machine,
+ * which may lack a certificate for the registry, and releases it when its ssh connection ends.
+ */
 record DeploymentLock(StepContext context, String service, String host) {
     /** Takes the lock with this name on this host, or ends the command. */
     static DeploymentLock take(StepContext context, String service, String host, String name) {

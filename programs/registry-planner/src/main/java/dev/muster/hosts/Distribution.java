@@ -18,7 +18,10 @@ record Distribution(Path directory) {
     private static final String PREFIX = "muster-";
     private static final Pattern SERVER_JAR = Pattern.compile("registry-server-([0-9].*)\\.jar");
 
-    /** What a host gets. The operator may keep keys and backups in the same directory, and all users of a host can read a release. */
+    /**
+     * The entries of the distribution that are copied to hosts. They are listed explicitly, because the operator may
+     * keep keys and backups in the same directory, and all users of a host can read an installed release.
+     */
     private static final List<String> PARTS = List.of(
             "CHANGELOG.md",
             "Dockerfile",

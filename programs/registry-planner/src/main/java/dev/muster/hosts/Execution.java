@@ -55,7 +55,10 @@ final class Execution {
                 new Steps(context, new InstallationSteps(context, createsCaches), new ReleaseSteps(context, artifact)));
     }
 
-    /** Returns the artifact of {@code deploy}. */
+    /**
+     * Gives the planner the facts about the service. Returns the artifact for {@code deploy}, and empty for the other
+     * commands.
+     */
     private Optional<Artifact> describeService(StepContext context) throws IOException {
         List<String> operands = arguments.operands();
         if (operands.size() == 1) {
@@ -81,7 +84,8 @@ final class Execution {
                 Topic.SURVEY,
                 arguments.hosts(),
                 arguments.hosts().stream().map(Arguments::nameOf).toList());
-        // Rounded up, because it limits how far the readings of equal clocks can differ.
+        // The duration of the survey bounds how far the readings of synchronized clocks can differ, so it is rounded
+        // up.
         context.planning()
                 .request(List.of("seconds " + (TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start) + 1)));
     }

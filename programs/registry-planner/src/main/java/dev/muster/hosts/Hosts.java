@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** The ways in which steps call hosts. For one thread. */
+/** Sends requests to hosts on behalf of steps: to one host, to all at once, or in groups. For one thread. */
 final class Hosts {
     private static final int GROUP_SIZE = 8;
 
@@ -93,8 +93,9 @@ final class Hosts {
     }
 
     /**
-     * Calls eight hosts at a time, and prints their output. A failure ends the command before the next group. This is for the start of
-     * programs, which has a time limit: hosts can be virtual machines that share their CPUs.
+     * Calls eight hosts at a time, and prints their output. A failure ends the command before the next group. Use this
+     * for requests that start programs: a start has a time limit, which too many simultaneous starts could exceed if
+     * the hosts are virtual machines that share their CPUs.
      */
     void reportInGroups(List<String> hosts, HostRequest request) {
         for (int first = 0; first < hosts.size(); first += GROUP_SIZE) {

@@ -9,7 +9,10 @@ import java.util.List;
 
 /** Installs the release on hosts. */
 record InstallationSteps(StepContext context, boolean createsCaches) {
-    /** Only the needy targets get the files. {@code forOneUser} tells whether the user of services also gets the data directories. */
+    /**
+     * Installs the release on the targets. Its files are sent only to the hosts in {@code needy}, which lack them.
+     * {@code forOneUser} tells whether the user that runs services also becomes the owner of the data directories.
+     */
     void install(List<String> targets, List<String> needy, boolean forOneUser) throws IOException {
         Call.Input files =
                 needy.isEmpty() ? Call.Input.NONE : context.distribution().files(context.tls())::writeArchive;
@@ -25,7 +28,10 @@ record InstallationSteps(StepContext context, boolean createsCaches) {
         }
     }
 
-    /** Only warns of a failure, because everything works without the caches. */
+    /**
+     * Creates the AOT cache on each target that lacks one. A failure is only a warning, because everything works
+     * without the cache.
+     */
     private void createCaches(List<String> targets) {
         List<String> lacking =
                 context.hosts().together(targets, new HostQuery.FindAotCache()).failed();

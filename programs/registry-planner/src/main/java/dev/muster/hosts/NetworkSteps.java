@@ -63,7 +63,10 @@ final class NetworkSteps {
         return problems;
     }
 
-    /** Only warns, because the cluster does not need these ports. */
+    /**
+     * Tests that all hosts of nodes reach the HTTP ports of the targets. A failure is only a warning, because the
+     * cluster does not need these ports.
+     */
     void testHttpPorts(List<String> targets) {
         List<String> endpoints = targets.stream()
                 .map(host -> cluster.seatOf(host).httpEndpoint())

@@ -15,7 +15,10 @@ import java.util.Map;
 
 /** Configures, starts and stops nodes, and waits for the cluster. For one thread. */
 final class NodeSteps {
-    /** Each host gets at least this time to observe the cluster, also after the timeout. */
+    /**
+     * The minimum time that each host gets to wait for a state of the cluster, even if the command's timeout has
+     * already expired.
+     */
     private static final long MIN_OBSERVATION_SECONDS = 20;
 
     private final StepContext context;
@@ -54,7 +57,10 @@ final class NodeSteps {
                 !hosts.everywhere(targets, new HostChange.Start()).report().isEmpty();
     }
 
-    /** Restarts the nodes that have not opened their ports since the survey, and tells the planner of the others. */
+    /**
+     * Restarts the nodes that were not listening at the survey. A node that has opened its ports since then is left
+     * running, and reported to the planner.
+     */
     void restartIdle(List<String> targets) {
         restart(targets, true).byHost().forEach((host, answer) -> {
             if (answer.output().contains(NodeControl.SPARED)) {

@@ -14,7 +14,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What the first steps of a plan say about the cluster, for the later ones. For one thread. */
+/**
+ * Stores the description of the cluster that the first steps of a plan declare, so that later steps can use it. For one
+ * thread.
+ */
 final class PlannedCluster {
     private static final String SHARED_KEEPER = "keeper";
 
@@ -76,7 +79,7 @@ final class PlannedCluster {
         return List.copyOf(seats.keySet());
     }
 
-    /** Returns their endpoints, with commas between them. */
+    /** Returns the client endpoints of the nodes whose hosts answer, separated by commas. */
     String endpoints() {
         return seats.values().stream().map(Seat::endpoint).collect(Collectors.joining(","));
     }
@@ -86,7 +89,10 @@ final class PlannedCluster {
         return peers.stream().map(member -> member.split("=", 2)[0]).collect(Collectors.joining(","));
     }
 
-    /** Empty in a cluster without the TLS of this program. */
+    /**
+     * Returns the name of the certificate with which this program uses the cluster; empty unless {@code hosts.sh} has
+     * set up TLS.
+     */
     Optional<String> credential() {
         return credential;
     }
@@ -109,7 +115,10 @@ final class PlannedCluster {
         manifestKeys = lines;
     }
 
-    /** Returns what the node on a host is to have. No other host gets this, because the manifest can contain secrets. */
+    /**
+     * Returns the intended configuration of the node on a host. It is sent only to hosts of nodes, because the manifest
+     * can contain secrets.
+     */
     NodeFiles.Plan planOf(String host) {
         return new NodeFiles.Plan(
                 seatOf(host).node(),
@@ -125,7 +134,7 @@ final class PlannedCluster {
         return credential.isEmpty() ? PemFiles.NONE : clientFiles(host).read();
     }
 
-    /** Reads the same with the certificate of the host's node. */
+    /** Reads the CA certificates, and the certificates and keys of a host's node, keeper, backups and notifier. */
     PemFiles certificatesOf(String host) {
         String node = seatOf(host).node();
         return credential.isEmpty()

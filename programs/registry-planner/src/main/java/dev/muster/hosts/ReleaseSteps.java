@@ -52,7 +52,10 @@ final class ReleaseSteps {
 
     // ---- questions --------------------------------------------------------------------------------------------------
 
-    /** {@code release} and {@code checksum} are those of the files that are to be deployed, or empty. */
+    /**
+     * Asks the targets for the state of the service. {@code release} and {@code checksum} identify the files that are
+     * to be deployed, and are empty if there are none.
+     */
     void survey(Topic topic, List<String> targets, String release, String checksum) {
         context.ask(topic, targets, new HostQuery.SurveyService(service, user, release, checksum));
     }
@@ -63,7 +66,7 @@ final class ReleaseSteps {
 
     // ---- preparation ------------------------------------------------------------------------------------------------
 
-    /** Returns why the admission has failed. */
+    /** Grants the service its access to the registry. Returns the reason of a failure. */
     Optional<String> admit(Admission admission, Duration timeout) throws IOException, InterruptedException {
         Optional<String> problem = admit(admission, timeout, List.of());
         return problem.isPresent() || admission.namespace().isEmpty()
@@ -81,7 +84,10 @@ final class ReleaseSteps {
         return OperatorCommand.run(context, admission.endpoints(), words).problem();
     }
 
-    /** Ends the access of the service, on this machine. */
+    /**
+     * Revokes the service's access to the registry with a command that runs on the operator's machine, and gives the
+     * planner the outcome.
+     */
     void dismiss(String host, String endpoints, List<String> keepers) throws IOException, InterruptedException {
         List<String> words = new ArrayList<>(List.of("tour", "dismiss-service", service));
         keepers.forEach(keeper -> words.add("--removed-from=" + keeper));
@@ -110,7 +116,7 @@ final class ReleaseSteps {
         }
     }
 
-    /** Creates an empty file in the directory of certificates. Its name is the note. */
+    /** Creates an empty marker file with this name in the TLS directory. */
     void note(String name) throws IOException {
         Files.write(context.tls().file(name), new byte[0]);
     }
@@ -152,7 +158,10 @@ final class ReleaseSteps {
                         answer.errors().forEach(line -> context.terminal().printError(host + ": " + line)));
     }
 
-    /** Also a step of {@code renew}, which has no other step for the service. */
+    /**
+     * Installs the certificate of the service {@code name} on the targets. The name is a parameter because
+     * {@code renew} uses this step too, without an earlier step that sets the service.
+     */
     void installCertificate(List<String> targets, String name) {
         PemFiles files = context.tls()
                 .select()

@@ -13,7 +13,10 @@ import java.nio.file.Path;
 
 /** The variables of {@code --secrets}. They go to a host as the input of a request, and no message quotes them. Immutable. */
 final class Secrets {
-    /** A keeper reads files of up to 256 KiB, and this one also has the variables for the registry. */
+    /**
+     * The maximum size of the secrets. A keeper reads environment files of up to 256 KiB, and the file with the secrets
+     * also has to hold the variables for reaching the registry.
+     */
     private static final int MAX_BYTES = 200 << 10;
 
     private static final String STANDARD_INPUT = "-";
@@ -26,9 +29,13 @@ final class Secrets {
         this.digest = digest;
     }
 
-    /** Reads a file or a pipe, or the standard input for {@code -}. Refuses an empty one, which is what a failed command of a vault leaves. */
+    /**
+     * Reads the secrets from a file or a pipe, or from the standard input for {@code -}. Refuses empty input, because
+     * that is what a failed command of a secret store produces.
+     */
     static Secrets read(String name, InputStream standardInput, Terminal terminal) {
-        // Somebody may give a secret in place of its file.
+        // Messages omit an argument that looks like NAME=value, because it may be a secret that was given in place of a
+        // file name.
         String source = "--secrets" + (name.contains("=") ? "" : " " + name);
         try (InputStream in = name.equals(STANDARD_INPUT) ? standardInput : Files.newInputStream(Path.of(name))) {
             byte[] bytes = in.readNBytes(MAX_BYTES + 1);

@@ -42,7 +42,10 @@ final class Session implements AutoCloseable {
         this.hosts = new Hosts(ssh::start, terminal);
     }
 
-    /** The launcher may have set a locale for this program, which ssh would pass on to hosts that lack it. */
+    /**
+     * Restores the user's LC_ALL in the environment of ssh. The launcher may have set another locale for this program,
+     * and ssh would pass that on to hosts that lack it.
+     */
     private static void restoreLocale(Map<String, String> environment, String locale) {
         environment.compute("LC_ALL", (name, own) -> locale.isEmpty() ? null : locale);
     }

@@ -8,13 +8,16 @@ import java.util.Optional;
 
 /** The commands that work without a plan, and so also where the hosts disagree about the cluster. */
 record SimpleCommands(Arguments arguments, Terminal terminal, Hosts hosts) {
-    /** The exit codes of {@code muster problems} with an earlier release on the host or on the nodes. */
+    /**
+     * This and the next constant are the exit codes of {@code muster problems} if the host, or the nodes, run a release
+     * without it.
+     */
     private static final int UNKNOWN_COMMAND = 3;
 
     private static final int REFUSED_BY_NODE = 4;
 
     /**
-     * What the nodes have said.
+     * The result of asking the nodes for their status.
      *
      * @param code the exit code
      * @param hasInventory whether the cluster may have hosts for services
@@ -41,7 +44,7 @@ record SimpleCommands(Arguments arguments, Terminal terminal, Hosts hosts) {
                 code == Failure.UNAVAILABLE ? Optional.empty() : asked);
     }
 
-    /** Prints the open problems as messages, because scripts read the standard output. Returns the exit code. */
+    /** Prints the open problems to standard error, because scripts read the standard output. Returns the exit code. */
     int problems(String host) {
         Answer answer = hosts.ask(host, new HostQuery.ListProblems());
         answer.output().forEach(terminal::say);

@@ -35,7 +35,10 @@ record StepContext(
         record(topic, hosts.together(targets, request));
     }
 
-    /** Asks hosts for all their facts. {@code names} are those that each one resolves. */
+    /**
+     * Asks hosts for all their facts. {@code names} are the host names whose addresses each target looks up and
+     * reports.
+     */
     void survey(Topic topic, List<String> targets, List<String> names) {
         ask(topic, targets, new HostQuery.Survey(names, arguments.prerequisites()));
     }

@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Has what executes each type of step. Java 17 has no switch over a sealed type, so {@link #missing} replaces the check of the compiler. */
+/**
+ * Maps each type of step to the handler that executes it. Java 17 has no exhaustive switch over a sealed type, so
+ * {@link #missing} finds the types without a handler in place of the compiler.
+ */
 final class StepTable {
     private final Map<Class<?>, Handler<Step>> handlers = new HashMap<>();
 

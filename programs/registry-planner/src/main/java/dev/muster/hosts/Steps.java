@@ -26,7 +26,10 @@ import java.util.List;
 /** Executes each {@link Step}: the simple ones itself, and the others with the class for their subject. For one thread. */
 final class Steps {
     private static final Duration ADMISSION_TIMEOUT = Duration.ofSeconds(30);
-    /** Short, because this machine need not reach the nodes for a service that has its rights. */
+    /**
+     * The timeout for admitting a service again. It is short because the service normally still has its rights, so the
+     * deployment can go on even if the operator's machine cannot reach the nodes.
+     */
     private static final Duration READMISSION_TIMEOUT = Duration.ofSeconds(5);
 
     private final StepTable table = new StepTable();
@@ -212,7 +215,10 @@ final class Steps {
                 (step, on) -> hosts.report(hosts.everywhere(on, new HostChange.RestartBackups())));
     }
 
-    /** Goes host by host, because a receiver limits the rate of messages. */
+    /**
+     * Installs the notifiers one host at a time, because each sends a test message and the webhook limits the rate of
+     * messages.
+     */
     private void installNotifiers(List<String> targets) throws IOException {
         URI url = WebhookUrl.read(
                 Path.of(context.arguments().find(Arguments.Option.NOTIFY).orElseThrow()));

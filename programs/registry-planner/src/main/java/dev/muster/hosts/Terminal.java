@@ -27,7 +27,10 @@ final class Terminal {
         this("hosts: ", out::println, err::println, question -> false);
     }
 
-    /** {@code prefix} begins each message of this program. {@code questions} tells whether the operator agrees. */
+    /**
+     * Creates a terminal that begins each message of this program with {@code prefix}. {@code questions} asks the
+     * operator a yes/no question, and returns the answer.
+     */
     Terminal(String prefix, Consumer<String> out, Consumer<String> err, Predicate<String> questions) {
         this.prefix = prefix;
         this.out = out;

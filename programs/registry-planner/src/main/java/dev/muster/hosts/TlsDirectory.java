@@ -55,7 +55,10 @@ record TlsDirectory(Path path) {
         return file("ca.pem.old");
     }
 
-    /** Returns the key of any owner but the CA. Some file systems ignore the case of names. */
+    /**
+     * Returns the key file of an owner, and refuses that of the CA. The comparison ignores case, because some file
+     * systems do.
+     */
     Path key(String owner) {
         if (owner.equalsIgnoreCase(AUTHORITY)) {
             throw new Failure(
@@ -91,8 +94,8 @@ record TlsDirectory(Path path) {
 
         Selection with(String owner, String certificateName, String keyName) {
             files.put(keyName, tls.key(owner));
-            // "ca-key" would name the key of the CA as a certificate, and other names that end so would name foreign
-            // keys.
+            // Refuses an owner that ends with "-key", because its certificate file would be the key file of another
+            // owner, such as ca-key.pem.
             if (owner.toLowerCase(Locale.ROOT).endsWith("-key")) {
                 throw new Failure(
                         Failure.FAILED,
@@ -102,7 +105,10 @@ record TlsDirectory(Path path) {
             return this;
         }
 
-        /** Reads the files now, so that no host gets a part of them. */
+        /**
+         * Reads all selected files at once, so that an unreadable file fails the step before a host has received any of
+         * them.
+         */
         PemFiles read() {
             try {
                 Map<String, String> contents = new LinkedHashMap<>();

@@ -18,10 +18,16 @@ import java.util.concurrent.TimeUnit;
 record Verification(String command, Duration limit) {
     private static final int MAX_COPIES = 100;
 
-    /** A process that the command leaves behind can keep its output open. */
+    /**
+     * How long to wait for the rest of the output after the command has exited. A process that the command leaves
+     * behind can keep the output open.
+     */
     private static final Duration OUTPUT_GRACE = Duration.ofSeconds(1);
 
-    /** Returns why the service on a host has not passed. A check that cannot run has not passed. */
+    /**
+     * Runs the command for each instance on a host, and returns why the verification has failed. It also fails if the
+     * command cannot be run for an instance.
+     */
     Optional<String> problem(StepContext context, String service, String manifest, String host, String release)
             throws IOException, InterruptedException {
         InstanceAddresses addresses = new InstanceAddresses(YamlDocument.parse(manifest), Arguments.nameOf(host));

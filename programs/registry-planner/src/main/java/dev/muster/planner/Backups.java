@@ -39,9 +39,10 @@ final class Backups {
     }
 
     /**
-     * Chooses further hosts.
+     * Chooses further hosts for backups: those that the command names, and more until there are two.
      *
-     * @param isAway whether an entry is that of a host that does not answer, and stays
+     * @param isAway whether an inventory entry belongs to a host that does not answer but stays in the cluster; its
+     *     backups still count
      */
     void choose(Predicate<Inventory.Entry> isAway) {
         Set<String> named = request.backups().stream().map(Host::nameOf).collect(Collectors.toSet());

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Decides whether the folder belongs to a cluster with TLS, and which certificates to issue. For one plan. */
+/**
+ * Checks that the operator's TLS directory belongs to this cluster, and decides which certificates to issue. For one
+ * plan.
+ */
 final class Certificates {
     private static final String EXPECTED = "(expected: the folder that hosts.sh created for this cluster)";
 
@@ -114,8 +117,9 @@ final class Certificates {
     }
 
     /**
-     * A new cluster may use a folder that an interrupted run has created, or that belonged to the cluster of its backup. A
-     * certificate for any further host means that the cluster may still run there.
+     * Checks that a new cluster may use the TLS directory. It may if an interrupted run has created the directory, or
+     * if the directory belonged to the cluster whose backup is restored. Otherwise, a certificate for a host outside
+     * this command means that another cluster may still run there.
      */
     private void requireUnusedFolder() {
         if (folder.trusted().isEmpty()) {
@@ -181,7 +185,10 @@ final class Certificates {
         }
     }
 
-    /** Returns a command for all hosts that the cluster has now. */
+    /**
+     * Returns the command line of {@code hosts.sh renew} with this option and the cluster's present hosts, for advice
+     * in messages.
+     */
     String renew(String option) {
         return "hosts.sh renew " + option + request.presentHosts();
     }

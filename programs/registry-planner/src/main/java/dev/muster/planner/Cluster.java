@@ -8,14 +8,14 @@ import java.util.function.Predicate;
 /**
  * The cluster as it will be after the command. Immutable.
  *
- * @param seats the hosts that have answered
+ * @param seats the hosts that have answered, each with its node
  * @param peers all members, also those on hosts that do not answer
  * @param isNew whether no host has a node yet
  * @param leaving the node that has to be removed from the members
  */
 record Cluster(Survey survey, List<Seat> seats, Peers peers, boolean isNew, Optional<String> leaving) {
     /**
-     * A host with its member.
+     * A host, and the entry in {@code peers} for the node that runs or will run on it.
      *
      * @param movedFrom the endpoint in {@code peers}, if it does not lead to the host any more
      */

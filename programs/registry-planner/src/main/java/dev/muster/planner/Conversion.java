@@ -10,14 +10,15 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Moves hosts to separate users. The services of a host keep running; its node restarts, so nodes take turns. For one plan.
+ * Plans the conversion of hosts from one shared user to separate users for keeper, node, backups and services. The
+ * services of a host keep running. Its node restarts, so the hosts of nodes are converted one at a time. For one plan.
  *
- * <p>Services could read or write the following. After the conversion:
+ * <p>Before the conversion, services could read or write everything in this list. The conversion treats it as follows:
  *
  * <ul>
  *   <li>The state of the keeper is taken over.
- *   <li>The data of the node, and backups belong to their users; no link there is followed. The files of the node are
- *       copied, so that no open file reaches them.
+ *   <li>The node's data and the backups get their own users as owners, without following symbolic links. The node's
+ *       files are replaced by copies, so that a file descriptor that a service still holds does not reach them.
  *   <li>The manifests of node and backups name their users and certificates; a {@code --then} program now runs as
  *       {@code muster-backup}. The former text is in {@code FILE.old}.
  *   <li>{@code operator-token} is replaced by the restart of each node.
@@ -140,12 +141,18 @@ final class Conversion {
         }
     }
 
-    /** Whether a host without a running node has a keeper, which would lose its registrations with a certificate that is not admitted. */
+    /**
+     * Whether a host that is converted without a node restart has a running keeper. That keeper would lose its
+     * registrations unless its new certificate is admitted first.
+     */
     boolean changesRunningKeeper() {
         return cluster.hosts().stream().anyMatch(host -> includes(host) && !needsTurn(host) && host.hasKeeper());
     }
 
-    /** Converts the hosts of the cluster on which no node can serve. */
+    /**
+     * Converts the cluster's hosts that need no rolling restart: those without a node, and those whose node an
+     * interrupted conversion has left stopped.
+     */
     void convertIdleHosts() {
         plan.on(cluster.hosts(seat -> includes(seat.host()) && !needsTurn(seat.host())), new KeeperStep.Separate());
     }
@@ -157,7 +164,7 @@ final class Conversion {
                 .toList();
     }
 
-    /** Converts the other hosts of the cluster, which has to serve. */
+    /** Converts the hosts whose nodes have to restart for it. The cluster has to be serving. */
     void convertNodes(Restarts restarts) {
         restarts.convert(hosts.stream().filter(Conversion::needsTurn).toList());
     }

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The folder with the certificate authority, before the command. Immutable.
+ * The operator's TLS directory, which holds the CA and all certificates, as it was before the command. Immutable.
  *
  * @param files the names of its files
  * @param trusted the certificates in {@code ca.pem}, in Base64
@@ -108,7 +108,7 @@ record Folder(
                 .toList();
     }
 
-    /** Returns the names of the notes about deployments to a host. */
+    /** Returns the names of the marker files that record deployments to this host. */
     List<String> notesAbout(String host) {
         return files.stream()
                 .filter(file -> file.endsWith("@" + host + ".deployed"))
@@ -120,7 +120,10 @@ record Folder(
         return files.contains(secretsNote(service));
     }
 
-    /** Returns the name of an empty file. The secrets themselves are only on the hosts. */
+    /**
+     * Returns the name of the empty marker file which records that a service has secrets. The secrets themselves are
+     * only on the hosts.
+     */
     static String secretsNote(String service) {
         return service + ".has-secrets";
     }
@@ -139,7 +142,11 @@ record Folder(
         return host.authorities().stream().anyMatch(each -> trusted.contains(each) || replaced.contains(each));
     }
 
-    /** Returns the certificate with which the script uses the cluster: the operator's, or that of the folder's owner. */
+    /**
+     * Returns the name of the certificate with which {@code hosts.sh} uses the cluster: {@code operator} if the
+     * directory has its key, otherwise the first name with a key other than the CA, presumably that of the person who
+     * owns the directory.
+     */
     Optional<String> credential() {
         return files.stream()
                 .filter(file -> file.endsWith(KEY) && !file.equals("ca" + KEY))

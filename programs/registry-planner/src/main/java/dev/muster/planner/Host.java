@@ -22,7 +22,10 @@ record Host(String destination, Facts facts) {
         LISTENING
     }
 
-    /** Returns the host if its answer is complete. The state is the last fact. */
+    /**
+     * Returns the host if its survey answer is complete. A host reports its {@code state} last, so a truncated answer
+     * lacks that fact.
+     */
     static Optional<Host> of(String destination, Facts facts) {
         boolean complete = !facts.has("error")
                 && facts.text("clock").matches("\\d{1,18}")
@@ -86,7 +89,7 @@ record Host(String destination, Facts facts) {
         return facts.has("restored");
     }
 
-    /** Returns the mark of the interrupted command that has begun to give this host data, or an empty text. */
+    /** Returns the marker that an interrupted restore or addition has left on this host; empty if there is none. */
     String mark() {
         return facts.text("unfinished");
     }

@@ -145,7 +145,10 @@ final class Identities {
                 .forEach(name -> plan.add(new CertificateStep.DiscardCertificate(name)));
     }
 
-    /** Ends the problems of the hosts that have left, and the warnings about their backups. */
+    /**
+     * Tells the cluster to forget the hosts that have left, so that it no longer reports them as lost or warns about
+     * their backups.
+     */
     void forgetRemoved() {
         Set<String> present =
                 inventory.active().stream().flatMap(Inventory.Entry::hostnames).collect(Collectors.toSet());

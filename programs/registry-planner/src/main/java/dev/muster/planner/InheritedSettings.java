@@ -28,7 +28,10 @@ final class InheritedSettings {
 
     private InheritedSettings() {}
 
-    /** Tells the executor the lines for the settings and the manifest of new nodes, and the operator what they lack. */
+    /**
+     * Adds the steps that declare the inherited lines for the settings and the manifest of new nodes, and tells the
+     * operator which settings are not inherited because the members differ in them.
+     */
     static void announce(Request request, Cluster cluster, PlanBuilder plan) {
         List<Host> members = cluster.survey().installed();
         // Always passes on "cluster" and "standby": a node with another cluster name is refused, and one without
@@ -65,7 +68,10 @@ final class InheritedSettings {
         return members.stream().flatMap(host -> host.facts().find(key).stream()).findFirst();
     }
 
-    /** Returns the entries of a file that all members have, except those that name the host of a member. */
+    /**
+     * Returns the entries of a file on which all members agree, and adds the keys of the others to {@code omitted}.
+     * With a single member, an entry whose value names that member's host is omitted too.
+     */
     private static Map<String, String> agreed(Cluster cluster, String file, List<String> omitted) {
         List<Host> members = cluster.survey().installed();
         List<Map<String, String>> files =

@@ -19,8 +19,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * What a cluster with separate users remembers about its hosts. Each host of a node has a copy. Entries and their flags are
- * only ever added, so the union of the copies is right, whichever commands a host has missed. Immutable.
+ * The list of the present and former hosts of a cluster with separate users, with their roles. Each host of a node has
+ * a copy. Entries and their flags are only ever added, so the union of the copies is right, whichever commands a host
+ * has missed. Immutable.
  *
  * @param entries in the order of their ids, which is the order of their age among the entries of one host
  */
@@ -84,7 +85,10 @@ record Inventory(List<Entry> entries) {
             return Host.nameOf(destination).equals(Host.nameOf(other));
         }
 
-        /** Whether the operator has issued a certificate for this id, and the id is one of this destination. */
+        /**
+         * Whether the operator's TLS directory confirms this entry: it has a keeper certificate for the id, and the id
+         * is derived from the entry's ssh destination.
+         */
         boolean isConfirmedBy(Folder folder) {
             return folder.hasCertificate(keeper()) && id.matches(Pattern.quote(idOf(destination)) + "(_\\d+)?");
         }
@@ -173,7 +177,10 @@ record Inventory(List<Entry> entries) {
         return active().stream().filter(condition).findFirst();
     }
 
-    /** Returns the entry of a host, or a new one. If the inventory was lost with all nodes, the folder still has the ids. */
+    /**
+     * Returns the active entry of a host, or else a new entry. A new entry prefers an id for which the TLS directory
+     * has a certificate, which recovers the ids if the inventory was lost together with all nodes.
+     */
     Entry entryFor(String destination, Folder folder) {
         return find(entry -> entry.isOn(destination)).orElseGet(() -> {
             String name = idOf(destination);

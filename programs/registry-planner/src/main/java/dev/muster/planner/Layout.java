@@ -21,7 +21,7 @@ interface Layout {
     /** Returns the hosts that have a keeper and no node. */
     ServiceHosts services();
 
-    /** Installs the programs, and validates with their help. Starts nothing. */
+    /** Adds the steps that install the release, and the checks that need its programs on the hosts. Starts nothing. */
     void installRelease();
 
     /** Returns the names of the certificates for keepers and backups. Call it once, before a step that uses them. */
@@ -33,7 +33,7 @@ interface Layout {
     /** Completes an installation whose nodes serve. */
     void finishInstallation(Restarts restarts);
 
-    /** Notes that the lost host has left the members. */
+    /** Records in the inventory, if there is one, that the leaving host is no longer part of the cluster. */
     void recordRemoval();
 
     /** Completes a change of the hosts. {@code left} is the lost host, if it answers and was a host of this cluster. */

@@ -75,7 +75,9 @@ final class MemberChange {
         return request.adds(seat.host().destination());
     }
 
-    /** Stops the node on the lost host, and returns the host if it has done that. */
+    /**
+     * Stops the node on the leaving host if that host answers and its node was a member. Returns the host in that case.
+     */
     private Optional<Host> stop(String lost) {
         Optional<Host> host = survey(lost, "stop its node: hosts.sh down " + lost);
         Optional<Host> left = host.filter(this::hasLeft);
@@ -97,7 +99,10 @@ final class MemberChange {
         return host;
     }
 
-    /** Whether the node of a host was a member of this cluster, and is none any more. After an interrupted run its name is unknown. */
+    /**
+     * Whether the host's node was a member of this cluster, and no longer is. After an interrupted run, the name of the
+     * leaving node may be unknown, and is then not compared.
+     */
     private boolean hasLeft(Host host) {
         return host.hasNode()
                 && cluster.leaving().orElse(host.node()).equals(host.node())

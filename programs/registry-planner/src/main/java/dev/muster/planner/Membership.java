@@ -170,7 +170,10 @@ final class Membership {
         return known.with(new PeerEntry(host.hasNode() ? host.node() : unusedName(), endpoint, host.name()));
     }
 
-    /** Returns a name that no node had: a removed node may come back, and its certificate may still exist. */
+    /**
+     * Returns a name that no node of this cluster has had. Names are not reused, because a removed node may come back,
+     * and its certificate may still exist.
+     */
     private String unusedName() {
         Stream<String> nodes = survey.hosts().stream()
                 .flatMap(host -> Stream.of(host.peers(), host.formerPeers()))
@@ -200,7 +203,10 @@ final class Membership {
                 host, new PeerEntry(known.node(), endpoint, host.name()), Optional.of(known.endpoint()));
     }
 
-    /** Reports hosts that cannot resolve the name in {@code peers}. That does not mean that the named host has moved. */
+    /**
+     * Reports a problem for each host that cannot resolve this member's name in {@code peers}, and returns whether
+     * there is any. Such a failure does not mean that the member's host has moved.
+     */
     private boolean isUnresolved(Host host, PeerEntry member) {
         String name = host.name();
         List<Host> unable = survey.hosts().stream()

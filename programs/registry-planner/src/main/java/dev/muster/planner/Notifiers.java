@@ -29,8 +29,8 @@ final class Notifiers {
         this.hosts = hosts;
         this.identities = identities;
         this.plan = plan;
-        // After a restore on other machines, only the hosts know of their notifiers. The operator's directory has to
-        // confirm that.
+        // After a restore on other machines, the inventory lacks the notifiers, and only the hosts report them. Such a
+        // report counts only if the operator's TLS directory has that notifier's certificate.
         hosts.stream()
                 .filter(host -> host.facts().has("notifier")
                         && input.folder().hasCertificate(identities.of(host).notifier()))
@@ -92,7 +92,10 @@ final class Notifiers {
         return chosen().stream().filter(host -> host.facts().has("notifier")).toList();
     }
 
-    /** Says who is told about problems. Unless {@code isSetup}, it is silent if nothing needs attention or nobody ever was told. */
+    /**
+     * Tells the operator which hosts send messages about problems, or warns that too few do. The warning that there is
+     * no notifier at all appears only for {@code setup}, or if a removed host had one.
+     */
     void report(boolean isSetup) {
         List<Host> notifying = request.notifies() ? chosen() : running();
         int count = notifying.size() + chosenEntries().size() - chosen().size();

@@ -75,8 +75,10 @@ final class PlanBuilder {
     }
 
     /**
-     * Returns the answers to a question. If there are none yet, the plan ends with the question: the executor carries out its
-     * steps, asks, and calls the planner again. That call gets here in the same way, and omits the steps that are done.
+     * Returns the hosts' answers to a question. If there are none yet, the plan ends here with the question: the
+     * executor carries out the steps so far, asks the hosts, and runs the planner again from the start. That run
+     * reaches this call again, finds the answers, and discards the steps collected so far, because they have been
+     * executed.
      */
     Map<String, Facts> ask(Topic topic, List<String> destinations, Question question) {
         Map<String, Facts> answers = input.about(topic);

@@ -180,7 +180,10 @@ final class Planner {
                         .collect(Collectors.joining(","))));
     }
 
-    /** Tells the executor what later steps refer to. */
+    /**
+     * Adds the declarations that later steps refer to: the node of each host, the members, the credential and the
+     * inherited settings.
+     */
     private void describeCluster() {
         for (Cluster.Seat seat : cluster.seats()) {
             plan.on(
@@ -244,7 +247,10 @@ final class Planner {
         return startable;
     }
 
-    /** Names the hosts that use another release. Only "restart" changes that of a node, and nothing replaces a package. */
+    /**
+     * Tells the operator which hosts use another release, and how to change that. Only "restart" changes the release of
+     * an existing node, and no command replaces a system package.
+     */
     private void reportReleases() {
         String release = request.release();
         String restart = "hosts.sh restart " + String.join(" ", request.hosts());

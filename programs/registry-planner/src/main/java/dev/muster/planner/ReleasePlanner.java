@@ -113,8 +113,8 @@ final class ReleasePlanner {
     }
 
     /**
-     * Switches the hosts to the target release, and then queries them for the outcome. Their notes of the pending command stay until all
-     * have the intended release.
+     * Switches the hosts to the target release, and then queries them for the outcome. Each host keeps its record of
+     * the unfinished command until all hosts have the intended release.
      */
     private void change(List<ServiceState> before, List<ServiceState> due, String target) {
         Optional<ServiceState> failed = new Switchover(request, before, target, plan).run(due);

@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 /**
  * The three forms of the command renew. For one plan.
  *
- * <p>The old authority does not sign the new one: its path length is 0, so clients in Go would refuse the chain.
- * Dropping it restarts the nodes, because TLS checks a certificate only in the handshake, and a restart ends
- * connections without failed calls.
+ * <p>The old CA does not cross-sign the new one: the old CA's path length constraint is 0, so clients in Go would
+ * refuse the chain. Dropping the old CA restarts the nodes, because TLS checks a certificate only in the handshake, and
+ * a restart ends connections without failed calls.
  */
 final class Renewal {
     private final Command command;
@@ -69,7 +69,10 @@ final class Renewal {
         }
     }
 
-    /** Returns the authorities that the hosts of all nodes trust. One host must not be able to add its own to all others. */
+    /**
+     * Returns the CAs that the hosts of all nodes trust. Only this intersection is used, so that a single host cannot
+     * make all others trust a CA of its own.
+     */
     private List<String> commonAuthorities() {
         List<List<String>> lists = cluster.survey().installed().stream()
                 .map(Host::authorities)

@@ -13,15 +13,15 @@ import java.util.stream.Stream;
  * @param hosts the hosts of the cluster after the command, as destinations for ssh; a new one is the last
  * @param lost the host that leaves
  * @param added the host that joins
- * @param services hosts that run only services, besides those that the cluster remembers
+ * @param services hosts that run only services, besides those in the cluster's inventory
  * @param backups hosts for the daily backups
  * @param backup the checksum of the backup to restore
  * @param clusterName the name for a new cluster
  * @param notifies whether the command has the URL of a webhook
  * @param release the name of the distribution, such as {@code muster-0.4.0}
  * @param build the checksum of the distribution
- * @param surveySeconds the time within which the hosts have read their clocks
- * @param service that of a command for one service, whose hosts need not have a node
+ * @param surveySeconds the duration of the survey, during which each host has read its clock
+ * @param service the service, if the command concerns one; the hosts of such a command need not have a node
  * @param serviceOptions the options of such a command
  */
 record Request(
@@ -99,7 +99,7 @@ record Request(
                 .collect(Collectors.joining(" "));
     }
 
-    /** Returns the command that converts or completes the cluster. */
+    /** Returns the command line of {@code hosts.sh setup} with the cluster's present hosts, for advice in messages. */
     String setup() {
         return "hosts.sh setup " + presentHosts();
     }

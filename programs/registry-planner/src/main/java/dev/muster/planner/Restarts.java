@@ -17,8 +17,9 @@ import java.util.stream.Stream;
  * Decides in which order nodes restart. A node that may serve is stopped only after another host has confirmed that the
  * others are a majority, unless the operator accepts an outage. For one plan.
  *
- * <p>Two nodes need {@code --at-once}. Such a cluster is often what is left after a removal, and its operator expects
- * no outage; a warning would come when that has begun. Nobody expects a single node to serve during its restart.
+ * <p>A cluster of two nodes is restarted only with {@code --at-once}. Such a cluster is often what is left after a
+ * removal, so its operator expects no outage, and a mere warning would appear only after the outage has begun. A single
+ * node needs no such option, because nobody expects it to serve during its restart.
  */
 final class Restarts {
     private final Input input;
@@ -120,7 +121,10 @@ final class Restarts {
         return seat.host().state() != Host.State.NONE && !isActive(seat);
     }
 
-    /** Returns why no majority can serve while each node restarts. A single node has no others to wait for. */
+    /**
+     * Returns why a rolling restart would leave the cluster without a majority; empty if it would not. Also empty for a
+     * single node, which has no others to wait for.
+     */
     private Optional<String> obstacle() {
         int needed = cluster.size() / 2 + 2;
         if (cluster.size() == 2) {
@@ -138,7 +142,10 @@ final class Restarts {
         return Optional.empty();
     }
 
-    /** Whether any host sees a node that serves, or cannot tell. Also asks former endpoints, and hosts that ssh does not reach. */
+    /**
+     * Whether any host sees a serving node, or cannot tell. The hosts also try the former endpoints of moved nodes, and
+     * the nodes on hosts that ssh does not reach.
+     */
     private boolean mayAnyNodeServe() {
         String endpoints = Stream.concat(
                         cluster.peers().members().stream().map(PeerEntry::endpoint),

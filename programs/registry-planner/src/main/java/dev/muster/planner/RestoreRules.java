@@ -10,8 +10,8 @@ final class RestoreRules {
     private RestoreRules() {}
 
     /**
-     * Returns the marker for a restore of this backup. A node turns its backup into data when it starts, so only the marker identifies the
-     * source of an interrupted run's data.
+     * Returns the marker that a host stores while this backup is being restored. A node converts the backup into
+     * ordinary data when it starts, so after an interrupted run only the marker shows which backup that data came from.
      */
     static String mark(String checksum) {
         return MARK + checksum;

@@ -12,13 +12,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Names the certificates in the folder that a restored cluster does not admit. Grants nothing, because the backup may lack a principal
- * for two reasons: it was admitted later, or its access was revoked. For one plan.
+ * Warns of the certificates in the TLS directory that a restored cluster does not admit. It grants no access itself,
+ * because it cannot tell why the backup lacks a principal: the principal may have been admitted after the backup, or
+ * its access may have been revoked. For one plan.
  */
 final class RestoredAccess {
     private static final String CERTIFICATE = ".pem";
 
-    /** A line of a host's note. The keyspace becomes part of a command for the operator, so it has only the characters of a name. */
+    /**
+     * Matches a line {@code FILE:KEYSPACE} in which a host reports a keyspace of a service. Only the characters of a
+     * name are accepted, because the keyspace becomes part of a command that is suggested to the operator.
+     */
     private static final Pattern NOTE =
             Pattern.compile("/etc/muster/deployed/([^/]+)/keyspaces:([a-zA-Z0-9][a-zA-Z0-9._-]*\\*?)");
 

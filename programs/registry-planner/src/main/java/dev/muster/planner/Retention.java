@@ -15,7 +15,10 @@ final class Retention {
 
     private Retention() {}
 
-    /** The last release that these hosts have got by one command. A host notes it, because a later command may name only some of them. */
+    /**
+     * The last release that one command has deployed to this group of hosts. Each of the hosts records it, because a
+     * later command may name only some of them.
+     */
     record Shared(String release, List<String> hosts) {
         @Override
         public String toString() {
@@ -24,10 +27,12 @@ final class Retention {
     }
 
     /**
-     * Returns the notes of a host after a command has brought a release to the named hosts, the newest first. It replaces the notes about
-     * those hosts, and keeps the ones about more hosts.
+     * Returns the {@link Shared} records that a host stores after a command has deployed {@code release} to the
+     * {@code named} hosts, the newest first. The new record replaces each earlier one whose hosts are all among the
+     * named hosts. Records that include other hosts are kept.
      *
-     * @param known all hosts of the service that the operator's directory knows. They count for a host that has no notes yet
+     * @param known all hosts of the service according to the operator's TLS directory. If the host has no records yet,
+     *     it is assumed to share its former release with these
      */
     static List<Shared> shared(ServiceState before, String release, List<String> named, List<String> known) {
         List<Shared> earlier =
@@ -42,9 +47,10 @@ final class Retention {
     }
 
     /**
-     * Returns the releases beyond the five most useful ones. Those that have served well come before the others, so that a series of
-     * failures displaces none. A release stays in any case if a unit or the manifest has it, or if it is the target of the next
-     * rollback of this host or of all hosts, or if hosts that the command does not name may share it.
+     * Returns the releases that a host deletes. It keeps five, and prefers those that have served successfully, so that
+     * a series of failed deployments displaces none of them. A release stays in any case if a unit or the manifest has
+     * it, or if it is the target of the next rollback of this host or of all hosts, or if hosts that the command does
+     * not name may share it.
      */
     static List<String> surplus(ServiceState host, List<ServiceState> all, List<Shared> shared) {
         Set<String> needed = new HashSet<>(host.inForce());

@@ -7,24 +7,28 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Chooses one release for all hosts of a rollback. Each host has to accept it, so it has served everywhere and failed nowhere.
- * Stateless.
+ * Chooses one release to which all hosts roll back. It has to be valid on every host: in force there, or one that has
+ * served there and has not failed since. Stateless.
  */
 final class RollbackTarget {
     private RollbackTarget() {}
 
     /**
-     * Returns the first of: what ran before an interrupted deployment; the target of an interrupted rollback; the present release, if an interrupted command has changed only its secrets; the newest release that
-     * is not the one of all hosts. Without the notes of the hosts, a rollback that was interrupted on its last host would go back twice.
-     * An interrupted rollback keeps a target that has failed meanwhile, because its hosts have yet to return.
+     * Returns the first of these releases that exists: (1) the one that ran before an interrupted deployment; (2) the
+     * target of an interrupted rollback; (3) the present release, if an interrupted command has changed only its
+     * secrets; (4) the newest release in the history that is not already in force on all hosts.
+     *
+     * <p>Interrupted commands are known from the records that they leave on the hosts. Without those, repeating a
+     * rollback that was interrupted on its last host would go back by two releases. An interrupted rollback keeps its
+     * target even if that release has failed meanwhile, because its hosts have yet to return to their former release.
      */
     static Optional<String> choose(List<ServiceState> hosts) {
         List<String> unfinished =
                 notes(hosts, Command.DEPLOY).map(ServiceState.Pending::target).toList();
         Predicate<String> isEverywhere = release -> hosts.stream().allMatch(host -> host.has(release));
         Predicate<String> isAccepted = release -> hosts.stream().allMatch(host -> host.accepts(release));
-        // Requires each host to accept or have noted the release, so that one host's note cannot choose it for the
-        // others.
+        // Each host must accept the release or have it as the target of its own unfinished command, so that the record
+        // of one host cannot choose the release for the others.
         Predicate<String> isAcceptedOrNoted = release -> hosts.stream()
                 .allMatch(host -> host.accepts(release)
                         || host.pending()

@@ -3,7 +3,7 @@ package dev.muster.planner;
 
 import java.util.List;
 
-/** How the nodes protect their connections. Nodes that exist stay as they are. */
+/** How the nodes protect their connections. No command changes this for an existing cluster. */
 enum Security {
     PLAINTEXT,
     /** With certificates that the script installs. */

@@ -14,8 +14,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The layout of {@code setup}: keeper, node, backups and services have a user each, each host has its own certificates, and the
- * cluster remembers its hosts. Until a conversion has ended, some hosts still have the shared layout.
+ * The layout of {@code setup}: keeper, node, backups and services have a user each, each host has its own certificates,
+ * and the hosts of nodes store an inventory of all hosts. Until a conversion has ended, some hosts still have the
+ * shared layout.
  *
  * <p>The keeper runs as root, because only root can start programs as other users; with a keeper for each user, units could not
  * depend on each other. The list of hosts is in files and not in the registry, because {@code renew} needs it when expired
@@ -49,8 +50,8 @@ final class SeparateLayout implements Layout {
         this.plan = plan;
         this.conversion = new Conversion(input, cluster, services, security, plan);
         this.identities = new Identities(input, cluster, inventory, services, security, plan);
-        // After a restore on other machines, only the hosts themselves know of their backups. Those of nodes are
-        // trusted.
+        // After a restore on other machines, the inventory lacks the backups, and only the hosts report them. The
+        // reports from hosts of nodes are trusted.
         cluster.hosts(seat -> seat.host().isSeparate() && seat.host().facts().has("backups"))
                 .forEach(identities::allowBackups);
         services.hosts().stream()
@@ -205,7 +206,8 @@ final class SeparateLayout implements Layout {
                             plan.done("the certificates of the keeper and the backups on " + lost + " are revoked"));
         }
         installHosts();
-        // A notifier tells each of its endpoints what it has sent.
+        // Restarts the notifiers after a change of the nodes, so that they get the new endpoints: a notifier tells each
+        // node what it has sent.
         if (request.command() != Command.SERVICES) {
             notifiers.restart();
         }

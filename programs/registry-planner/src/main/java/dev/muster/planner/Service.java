@@ -108,7 +108,10 @@ record Service(
         return NAMESPACE.matcher(namespace).matches() ? namespace : "";
     }
 
-    /** Returns an id that depends only on the artifact and the manifest, so that a repeated command continues its release. */
+    /**
+     * Returns the release id. It depends only on the artifact and the manifest, so that repeating an interrupted
+     * command continues with the same release.
+     */
     String release() {
         return digest(checksum + "\n" + portableManifest().text());
     }

@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The hosts that have a keeper and no node. Any of them may be compromised, so one that the command does not name can only
- * get itself left out. Immutable.
+ * The hosts that have a keeper and no node. Any of them may be compromised, so a problem that an already known host
+ * reports only causes that host to be skipped, and cannot block the command. Immutable.
  *
  * @param hosts those that the command works on
  * @param leftOut the others, each with the reason
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 record ServiceHosts(List<Host> hosts, Map<String, String> leftOut) {
     static final ServiceHosts NONE = new ServiceHosts(List.of(), Map.of());
 
-    /** Returns the hosts for services that the cluster remembers. */
+    /** Returns the inventory entries of the active hosts that run only services. */
     static List<Inventory.Entry> remembered(Inventory inventory, Survey survey) {
         Set<String> nodes = survey.installed().stream()
                 .flatMap(host -> host.peers().nodes().stream())
@@ -45,7 +45,10 @@ record ServiceHosts(List<Host> hosts, Map<String, String> leftOut) {
                         .isPresent();
     }
 
-    /** Asks the named and the remembered hosts, and returns their answers by destination. */
+    /**
+     * Surveys the hosts for services that the command names or the inventory lists, and returns their answers by ssh
+     * destination.
+     */
     static Map<String, Facts> ask(Request request, Inventory inventory, Survey survey, PlanBuilder plan) {
         List<String> others = Stream.of(
                         request.hosts(),

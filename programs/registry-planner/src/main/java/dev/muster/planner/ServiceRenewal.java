@@ -17,7 +17,10 @@ record ServiceRenewal(Folder folder, List<Host> hosts) {
         }
     }
 
-    /** Names the certificates that stay as they are, and the remedy. */
+    /**
+     * Returns a message that names the service certificates which cannot be renewed, and the remedy; empty if there are
+     * none.
+     */
     Optional<String> omissions() {
         String omitted = services().stream()
                 .filter(service -> !hostsOf(service, false).isEmpty())

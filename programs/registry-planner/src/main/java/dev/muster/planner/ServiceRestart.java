@@ -34,7 +34,10 @@ record ServiceRestart(Request request, PlanBuilder plan) {
         }
     }
 
-    /** A new process starts from the manifest's file, which must therefore have the release that runs. */
+    /**
+     * Reports a problem if the host lacks the service, or has an unfinished deployment or rollback. A new process
+     * starts from the manifest file, so that file has to name the release that is running.
+     */
     private void validate(ServiceState host) {
         String name = request.service().name();
         if (host.has(ServiceState.NONE)) {

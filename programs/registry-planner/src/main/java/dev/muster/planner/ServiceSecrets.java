@@ -36,7 +36,10 @@ record ServiceSecrets(Request request, Folder folder) {
         }
     }
 
-    /** Notes whether the service has secrets, so that a later deployment to new hosts alone can miss them. Warns of differences. */
+    /**
+     * Records in the TLS directory whether the service has secrets, so that a later deployment that names only new
+     * hosts can detect that they lack them. Warns if the hosts have different secrets.
+     */
     void finish(List<ServiceState> hosts, PlanBuilder plan) {
         String name = request.service().name();
         if (differ(hosts)) {

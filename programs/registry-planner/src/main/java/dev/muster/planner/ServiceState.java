@@ -24,7 +24,7 @@ record ServiceState(Host host, Facts facts) {
             Pattern.compile("(deploy|rollback) %1$s (%1$s|%2$s)".formatted(Service.RELEASE, NONE));
 
     /**
-     * The note of a command that has begun to change this host, and has not ended.
+     * A deployment or rollback that has begun to change this host and has not finished, as the host has recorded it.
      *
      * @param former what the host had before that command
      */
@@ -40,7 +40,10 @@ record ServiceState(Host host, Facts facts) {
         return releases(state -> true);
     }
 
-    /** Returns the releases that units have. There are several if a deployment has not reached all copies. */
+    /**
+     * Returns the releases that the service's units currently have. There are several if a deployment has not reached
+     * all copies of the unit.
+     */
     List<String> inForce() {
         return releases(IN_FORCE::contains);
     }
@@ -66,12 +69,12 @@ record ServiceState(Host host, Facts facts) {
                 && !facts.has("outdated");
     }
 
-    /** Returns the digest of the secrets that apply on this host; empty if it has none. */
+    /** Returns the digest of the service's current secrets on this host; empty if it has none. */
     String secrets() {
         return facts.text("secrets");
     }
 
-    /** Whether the secrets that apply are those of an unfinished deployment. */
+    /** Whether the service's current secrets on this host come from an unfinished deployment. */
     boolean hasStagedSecrets() {
         return facts.has("staged");
     }

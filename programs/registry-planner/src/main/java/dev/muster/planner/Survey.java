@@ -70,7 +70,10 @@ record Survey(List<Host> hosts, Map<String, String> absent) {
                 : reason;
     }
 
-    /** Returns what follows the name of a host that has given no usable answer, with the reason. */
+    /**
+     * Returns the text that follows the host name in the message about a host without a usable answer, such as "does
+     * not answer: REASON".
+     */
     static String failure(String destination, Facts facts) {
         return (facts.has("unfit") ? "cannot run the command: " : "does not answer: ") + reason(destination, facts);
     }

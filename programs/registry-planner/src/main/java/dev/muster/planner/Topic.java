@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.planner;
 
-/** What the executor tells the planner about hosts. A host that could not be asked has the fact {@code error}. */
+/**
+ * The subjects on which the planner gets answers from hosts. The executor stores each answer under its topic. A host
+ * that could not be asked has the fact {@code error}.
+ */
 public enum Topic {
     /** The files and processes of a host. Each command begins with this; one for a service asks only about the keeper. */
     SURVEY,

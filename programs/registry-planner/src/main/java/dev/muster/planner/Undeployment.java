@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Plans {@code muster undeploy}: removes a service host by host, and ends its access after its last host. The notes in the directory of
- * certificates go last, so that an interrupted command can be repeated. For one plan.
+ * Plans {@code muster undeploy}: removes a service host by host, and ends its access after its last host. The service's
+ * marker files in the TLS directory are deleted last, so that an interrupted command can be repeated. For one plan.
  */
 final class Undeployment {
     private final Request request;

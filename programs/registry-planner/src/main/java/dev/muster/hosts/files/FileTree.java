@@ -128,8 +128,9 @@ public final class FileTree {
     }
 
     /**
-     * Returns a checksum of the names, kinds and contents of all entries, and of which files are executable. A host verifies its copy
-     * with it. The ids of releases depend on it, so its text stays that of {@code find} and {@code sha256sum}.
+     * Returns a checksum of the names, kinds and contents of all entries, and of which files are executable. A host
+     * verifies its copy with the checksum. Release ids are derived from it, so the text that is hashed must keep the
+     * format that {@code find} and {@code sha256sum} print.
      */
     public String checksum() throws IOException {
         StringBuilder text = new StringBuilder();

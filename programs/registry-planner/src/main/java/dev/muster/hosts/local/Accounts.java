@@ -61,7 +61,10 @@ record Accounts(LocalHost host) {
         return host.command("runuser", "-u", user, "--").and(List.of(words));
     }
 
-    /** Sends SIGTERM as this user, not as root, because the user may have written the process id. */
+    /**
+     * Prepares a command that sends SIGTERM as this user. It does not run as root, because the process id may come from
+     * a file that the user can write.
+     */
     Command terminateAs(String user, long pid) {
         // Uses the shell's built-in kill, because a host may lack the program.
         return as(user, "sh", "-c", "kill \"$0\"", pid);

@@ -21,10 +21,16 @@ public record BackupUnits(LocalHost host) {
     private static final int BASE64_LINE_CHARS = 32_768;
     private static final long RESTART_SECONDS = 60;
     private static final long FOLLOW_SECONDS = 30;
-    /** Nodes with a standby site look for a following backup every 10 s, and warn until they have seen it again. */
+    /**
+     * How long to wait after a restarted {@code backup follow} is up. Nodes with a standby site look for that backup
+     * every 10 s, and warn until they have seen it again.
+     */
     private static final long FOLLOW_NOTICE_SECONDS = 11;
 
-    /** {@code isRegular} tells {@code backup run} from {@code backup follow}. */
+    /**
+     * A unit that saves backups. {@code isRegular} is true if it runs {@code backup run}, and false for
+     * {@code backup follow}.
+     */
     record Unit(String name, boolean isRegular, String directory) {}
 
     List<Unit> all() throws IOException {
@@ -100,7 +106,10 @@ public record BackupUnits(LocalHost host) {
         }
     }
 
-    /** Prints a regular backup in lines of Base64. The owner of the directory reads it, because that user could put a link there. */
+    /**
+     * Prints a regular backup in lines of Base64. The file is read as the owner of its directory and not as root,
+     * because that user could replace it with a symbolic link.
+     */
     public void printContent(String name) throws IOException {
         Path file = files().stream()
                 .filter(each -> OwnedFiles.nameOf(each).equals(name))
@@ -122,7 +131,9 @@ public record BackupUnits(LocalHost host) {
         return files;
     }
 
-    /** The id of regular backups begins with the name of their host. */
+    /**
+     * Whether the registry lists the regular backups of this host as good. Their instance id begins with the host name.
+     */
     private boolean hasGoodBackup() throws IOException {
         return isUp(host.system().hostname().toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-") + "-");
     }

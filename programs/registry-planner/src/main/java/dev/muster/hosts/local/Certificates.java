@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The certificates of the authorities, the node, the keeper, the backups and the notifier. Only root can change them, and only its user can read a key. */
+/**
+ * Manages the certificates on this host: those of the CAs, the node, the keeper, the backups and the notifier. Only
+ * root can change them, and each key is readable only by the user that needs it.
+ */
 public record Certificates(LocalHost host) {
     private static final Ownership SHARED_DIRECTORY = new Ownership(Ownership.ROOT, Ownership.SERVICES, 0750);
     private static final Ownership SHARED_FILE = new Ownership(Ownership.ROOT, Ownership.SERVICES, 0640);
@@ -53,7 +56,10 @@ public record Certificates(LocalHost host) {
                                 host.path(HostFile.KEEPER_KEY)));
     }
 
-    /** The files of a node have its name. */
+    /**
+     * Returns the owner and mode for a file in the TLS directory. A file that {@link HostFile} does not list belongs to
+     * the node, whose files are named after it.
+     */
     private Ownership ownershipOf(String name, String content) {
         return HostFile.at(host.path(HostFile.TLS).resolve(name), host.system().root())
                 .map(HostFile::ownership)
@@ -61,7 +67,8 @@ public record Certificates(LocalHost host) {
     }
 
     /**
-     * Restricts each world-readable file in the TLS directory to the group of the services. Call this before the directory is opened to all users, because until then only its mode has protected these files.
+     * Restricts each world-readable file in the TLS directory to the group of the services. Call this before the
+     * directory is opened to all users, because until then only the mode of the directory has protected these files.
      */
     void restrictToServices() throws IOException {
         Path directory = host.path(HostFile.TLS);

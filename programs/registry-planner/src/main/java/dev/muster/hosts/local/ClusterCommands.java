@@ -30,16 +30,16 @@ public record ClusterCommands(LocalHost host) {
         host.muster().command("problems", "--timeout", "30s").run();
     }
 
-    /** States each node that serves, the leader last. Fails if this host cannot ask them. */
+    /** Reports each serving node as a fact {@code serves}, the leader last. Fails if this host cannot ask the nodes. */
     public void serving(String endpoints) throws IOException {
-        // A dry run has installed nothing.
+        // Falls back to the release that the host uses, because a dry run has not installed the new one.
         LocalHost installed =
                 Files.exists(host.installation().programs()) ? host : new LocalHost(host.system(), "", host.reply());
         Command.Result status = installed
                 .muster()
                 .command("status", "--endpoints", endpoints, "--timeout", "30s", "--write-out", "simple")
                 .result();
-        // It also fails when the cluster has problems, after it has printed the nodes.
+        // "muster status" also exits with an error if the cluster has problems, but prints the nodes first.
         if (status.code() != 0 && status.lines().isEmpty()) {
             throw new RequestFailure(status.code(), "");
         }
@@ -58,8 +58,9 @@ public record ClusterCommands(LocalHost host) {
     }
 
     /**
-     * Gives the certificate that all keepers share its role, unless it has one. A cluster that was restored from a backup of release 0.1.0
-     * has no roles: everybody with a certificate has access until {@code muster upgrade finish}.
+     * Grants the keeper role to the certificate that all keepers share, unless it has been granted already. Does
+     * nothing at feature level 1, as in a cluster that was restored from a backup of release 0.1.0. Such a cluster has
+     * no roles: everybody with a certificate has access until {@code muster upgrade finish}.
      */
     public void admitKeepers(PemFiles operator) throws IOException {
         try (OperatorSession session = new OperatorSession(host, operator)) {
@@ -83,7 +84,10 @@ public record ClusterCommands(LocalHost host) {
         }
     }
 
-    /** Passes the tokens in files, because all users can read the arguments of a process. */
+    /**
+     * Revokes the tokens. They are passed to the command in files, because all users can read the arguments of a
+     * process.
+     */
     public void revokeTokens(PemFiles operator, String endpoints, List<String> tokens) throws IOException {
         try (OperatorSession session = new OperatorSession(host, operator)) {
             List<Path> files = new ArrayList<>();

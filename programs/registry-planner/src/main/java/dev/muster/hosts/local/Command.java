@@ -149,7 +149,10 @@ final class Command {
         }
     }
 
-    /** A failure to read the input fails the request, even if the program would accept what it has got. */
+    /**
+     * Copies the input to the program's standard input. A failure to read the input fails the request, even if the
+     * program would accept the truncated input.
+     */
     private void feed(Process process) throws IOException {
         InputStream source = input.orElseGet(InputStream::nullInputStream);
         byte[] buffer = new byte[64 * 1024];

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /** A service of {@code hosts.sh deploy} on this host: its user, its directories and its certificate. */
 public record DeployedService(LocalHost host, String name) {
-    /** The note with the keyspaces that the service may use. */
+    /** The name of the state file that lists the keyspaces that the service may use. */
     static final String KEYSPACES = "keyspaces";
 
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9._-]*");
@@ -30,7 +30,7 @@ public record DeployedService(LocalHost host, String name) {
         }
     }
 
-    /** Returns the services that have this file among their own. */
+    /** Returns the deployed services whose own directory contains a file with this name. */
     static List<DeployedService> withFile(LocalHost host, String file) throws IOException {
         return OwnedFiles.list(host.path(HostFile.DEPLOYED), "*").stream()
                 .filter(directory -> Files.exists(directory.resolve(file)))
@@ -120,7 +120,10 @@ public record DeployedService(LocalHost host, String name) {
         }
     }
 
-    /** Drains and removes the unit, and deletes its files. If the data stays, so does the user, whose id a later account would get. */
+    /**
+     * Drains and removes the unit, and deletes its files. If the data is kept, the service's user is kept too, because
+     * a later account could otherwise get the same user id and own the data.
+     */
     public void remove(String user, boolean deletesData, Attribution by) throws IOException {
         if (isForeignAccount(user)) {
             throw new RequestFailure(
@@ -140,7 +143,10 @@ public record DeployedService(LocalHost host, String name) {
         }
     }
 
-    /** Unlike a walk by names, rm follows no link that the service creates meanwhile. It leaves a mounted file system, and fails. */
+    /**
+     * Deletes directories with {@code rm}. Unlike a traversal by path names, rm does not follow a symbolic link that
+     * the service creates during the deletion. It fails rather than delete the content of a mounted file system.
+     */
     private void delete(Path... directories) throws IOException {
         host.command("rm", "-rf", "--one-file-system", "--")
                 .and(List.of(directories))
@@ -163,7 +169,7 @@ public record DeployedService(LocalHost host, String name) {
         }
     }
 
-    /** Adds to the noted keyspaces. */
+    /** Adds these keyspaces to the state file that lists those of the service. */
     public void noteKeyspaces(List<String> keyspaces) throws IOException {
         writeNote(
                 KEYSPACES,

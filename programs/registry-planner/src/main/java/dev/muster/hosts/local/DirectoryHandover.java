@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * Changes the owner of a directory that services can write. A service could swap a file for a symbolic link meanwhile, so the content is changed only by GNU chown and find, which do not follow links, or with the rights of the new owner.
  */
 record DirectoryHandover(LocalHost host) {
-    /** The root of a disk has this directory, which belongs to root. */
+    /** The directory that exists at the top of a mounted file system. It belongs to root, and is skipped. */
     static final String LOST_AND_FOUND = "lost+found";
 
     static List<Path> entriesOf(Path directory) throws IOException {

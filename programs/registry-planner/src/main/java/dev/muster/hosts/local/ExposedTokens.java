@@ -10,7 +10,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
 
-/** Copies of the tokens that services could read before the conversion. They stay until the tokens are revoked. */
+/**
+ * Keeps copies of the tokens that services could read before the host was converted to separate users. The copies stay
+ * until the tokens are revoked.
+ */
 public record ExposedTokens(LocalHost host) {
     private static final int MAX_TOKEN_BYTES = 4096;
 
@@ -31,7 +34,10 @@ public record ExposedTokens(LocalHost host) {
         }
     }
 
-    /** Does nothing on a host that has had no services. */
+    /**
+     * Records a token for revocation. Does nothing on a host that has had no services, which lacks the directory for
+     * the copies.
+     */
     void note(String text) throws IOException {
         String token = text.replaceAll("\\P{Graph}", "");
         if (!token.isEmpty() && Files.isDirectory(directory())) {

@@ -17,7 +17,10 @@ import java.util.concurrent.TimeUnit;
 public final class HeldResources implements AutoCloseable {
     private static final String LOCKED = "locked";
     private static final long NODE_START_SECONDS = 60;
-    /** If the registry does not answer in this time, the lock expires. */
+    /**
+     * How long to wait for the release of the lock. If the registry does not answer in this time, the lock expires by
+     * itself.
+     */
     private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(2);
 
     private final List<ServerSocket> ports = new ArrayList<>();

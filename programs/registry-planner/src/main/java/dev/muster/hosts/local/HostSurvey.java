@@ -17,13 +17,14 @@ public record HostSurvey(LocalHost host) {
     private static final long DATA_MIB = 1024;
 
     /**
-     * States all facts about the node, and each problem. The state of the node is the last one.
+     * Reports all facts about this host and its node, including each problem. The state of the node's process is the
+     * last fact.
      *
-     * @param names the names of all hosts, which this one resolves
-     * @param programs those that the command needs
+     * @param names the names of all hosts of the command; this host reports the address to which it resolves each
+     * @param programs the programs that the command needs; missing ones are reported as a problem
      */
     public void all(List<String> names, List<String> programs) throws IOException {
-        // Its third field is the address at which ssh has reached this host.
+        // The third field of SSH_CONNECTION is the address at which ssh has reached this host.
         String address = Stream.of(host.system()
                         .variables()
                         .getOrDefault("SSH_CONNECTION", "")
@@ -55,7 +56,7 @@ public record HostSurvey(LocalHost host) {
         fact("state", host.nodeProcess().state().name().toLowerCase(Locale.ROOT));
     }
 
-    /** States the facts that a deployment needs before it has its lock. */
+    /** Reports the facts about the keeper that a deployment needs before it takes its lock. */
     public void keeper() throws IOException {
         layout();
         fact("endpoints", host.variables().endpoints());
@@ -95,7 +96,7 @@ public record HostSurvey(LocalHost host) {
             fact("http", "off");
         }
         Stream.of("cluster", "standby", "bootstrap").forEach(key -> fact(key, String.join(" ", settings.words(key))));
-        // The bar keeps the indentation.
+        // The leading "|" preserves the indentation of each line, because the planner strips whitespace from facts.
         settings.document().text().lines().forEach(line -> fact("setting", "|" + line));
         host.nodeFiles()
                 .manifest()
@@ -115,7 +116,8 @@ public record HostSurvey(LocalHost host) {
     }
 
     private void data(NodeSettings settings) throws IOException {
-        // A node that has just started with an empty directory has not marked it yet.
+        // Waits for a node that has just started with an empty data directory: it has not yet written the marker which
+        // shows that it waits for a restore.
         if (host.system().hasOwnUsers() && settings.value("bootstrap").equals("off")) {
             var unused = host.await(
                     JUDGEMENT_SECONDS,
@@ -132,7 +134,7 @@ public record HostSurvey(LocalHost host) {
         }
     }
 
-    /** States the facts about users, certificates, keeper and backups. */
+    /** Reports the facts about users, certificates, keeper and backups. */
     private void layout() throws IOException {
         fact("hostname", host.system().hostname());
         if (host.system().hasOwnUsers()) {

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * @param variables the environment of all programs that are started
  */
 public record HostSystem(Path root, Map<String, String> variables, Waiting waiting) {
-    /** The processes and the network of a host are always the real ones. */
+    /** The real {@code /proc}. It is never below {@code root}, so even tests see the real processes and sockets. */
     static final Path PROC = Path.of("/proc");
 
     public static HostSystem real() {

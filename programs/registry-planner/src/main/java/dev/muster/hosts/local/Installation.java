@@ -19,7 +19,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The releases in {@code /opt}. Where a package has installed the programs, the user and the units, this changes none of them. */
+/**
+ * Installs Muster's releases in {@code /opt}, and selects the one that the host uses. If a system package has installed
+ * the programs, the user and the systemd units, this class changes none of them.
+ */
 public record Installation(LocalHost host) {
     private static final Pattern SERVER_JAR = Pattern.compile("registry-server-([0-9].*)\\.jar");
     private static final int MAX_DEPTH = 32;
@@ -35,7 +38,10 @@ public record Installation(LocalHost host) {
         return Files.exists(host.system().path("usr/lib/systemd/system/muster-keeper.service"));
     }
 
-    /** Returns the release that the command installs, also while the host uses another one. Otherwise the one that it uses. */
+    /**
+     * Returns the directory of the release that the command installs, even while the host still uses another one. If
+     * the command installs none, or Muster comes from a package, returns the link to the release that the host uses.
+     */
     Path programs() {
         return host.release().isEmpty() || isPackaged() ? home() : directory();
     }
@@ -74,7 +80,10 @@ public record Installation(LocalHost host) {
         return foreignFileIn(installation, OwnedFiles.ownerOf(HostSystem.PROC.resolve("self")), MAX_DEPTH);
     }
 
-    /** Follows links. A loop of them counts as foreign. */
+    /**
+     * Searches {@code file} recursively for an entry that a user other than {@code caller} owns or can write. Follows
+     * symbolic links, and reports a loop of links as such an entry.
+     */
     private static Optional<String> foreignFileIn(Path file, int caller, int depth) throws IOException {
         try {
             if (depth == 0 || OwnedFiles.ownerOf(file) != caller || (OwnedFiles.modeOf(file) & 022) != 0) {
@@ -88,7 +97,7 @@ public record Installation(LocalHost host) {
             }
             return Optional.empty();
         } catch (NoSuchFileException gone) {
-            // Another command creates or replaces a cache.
+            // The file is gone, for example because another command is creating or replacing an AOT cache.
             return Optional.empty();
         }
     }
@@ -138,11 +147,12 @@ public record Installation(LocalHost host) {
             warnOfForeignReleases();
         }
         OwnedFiles.ensureDirectory(host.path(HostFile.MANIFESTS));
-        // The package of another release may not have the check.
+        // Skips the check for the package of another release, which may lack the command for it.
         if (!isPackaged() || usedRelease().equals(host.release())) {
             checkStart();
         }
-        // With separate users, no program of Muster runs as this user, and a service could stop or end the test.
+        // Tests that the user of the services can run Muster. Skipped with separate users: no program of Muster runs as
+        // that user then, and a service could stop or kill the test process.
         if (!host.notes().isSeparate() && (forOneUser || host.system().has(HostFile.SETTINGS))) {
             host.muster()
                     .asUser(Ownership.SERVICES, "version")
@@ -156,7 +166,10 @@ public record Installation(LocalHost host) {
         }
     }
 
-    /** Sets the modes itself, in a directory that only root can enter: the operator's copy can have any. */
+    /**
+     * Unpacks the release and moves it into place. The files of the operator's copy can have any modes, so their modes
+     * are corrected first, in a directory that only root can enter.
+     */
     private void unpack(InputStream archive) throws IOException {
         Path work = home().resolveSibling("." + host.release() + ".new");
         deleteForeignTree(work);
@@ -182,7 +195,10 @@ public record Installation(LocalHost host) {
         }
     }
 
-    /** Another user may still change an old copy. Unlike a walk by names, rm follows no link that appears meanwhile. */
+    /**
+     * Deletes a tree that another user may be able to change, such as an old copy of the release. Unlike a traversal by
+     * path names, {@code rm} does not follow a symbolic link that appears during the deletion.
+     */
     private void deleteForeignTree(Path tree) throws IOException {
         host.command("rm", "-rf", "--", tree).runSilently();
     }
@@ -207,7 +223,10 @@ public record Installation(LocalHost host) {
         findings.requireNoProblem();
     }
 
-    /** Makes the host use the release. A directory that was installed by hand gets the name of its release, because its programs may run. */
+    /**
+     * Points {@code /opt/muster} to the release of the command. If that path is a directory that was installed by hand,
+     * the directory is renamed after its release and not deleted, because programs may still run from it.
+     */
     void use() throws IOException {
         if (isPackaged()) {
             return;
@@ -231,7 +250,10 @@ public record Installation(LocalHost host) {
         return OwnedFiles.isSame(home(), programs());
     }
 
-    /** Fails unless the JDK of this host takes classes from a cache. One that came with the distribution may be for another JDK. */
+    /**
+     * Fails unless the JDK of this host actually loads classes from an AOT cache. A cache that came with the
+     * distribution may exist but be for another JDK.
+     */
     public void requireAotCache() throws IOException {
         if (host.muster().command("version").with(Map.of("MUSTER_JAVA_OPTS", "-Xlog:class+load")).lines().stream()
                 .noneMatch(line -> line.contains("dev.muster.cli.Main source: shared objects file"))) {
@@ -242,7 +264,7 @@ public record Installation(LocalHost host) {
     /** Creates the AOT cache. A node may run meanwhile, so this has the lowest CPU priority, and is the first choice of the OOM killer. */
     public void createAotCache() throws IOException {
         Path launcher = launcherForRoot(programs());
-        // Only the process itself can set this before it has children.
+        // The shell sets its own OOM score, because only then is the score certain to be set before it starts children.
         String script = "echo 1000 >/proc/self/oom_score_adj; exec nice \"$0\" archive";
         if (host.command("sh", "-c", script, launcher).within(CACHE_TIMEOUT).exitCode(line -> {}) != 0) {
             throw new RequestFailure("'" + launcher + " archive' has failed or taken more than "

@@ -35,7 +35,10 @@ public record KeeperControl(LocalHost host) {
     private static final Pattern HOST_OPTION = Pattern.compile("--host[ =](\\S+)");
     private static final Pattern VALID_NAME = Pattern.compile("[a-z0-9](([a-z0-9_-]|\\.[a-z0-9_-])*\\.?[a-z0-9])?");
 
-    /** The keeper writes this file when it has read its other files. */
+    /**
+     * Returns the keeper's pid file. The keeper writes it after reading its other files, so its modification time shows
+     * whether the keeper has seen a change of those.
+     */
     private Path pidFile() {
         return host.path(HostFile.KEEPER_DATA).resolve("keeper.pid");
     }
@@ -73,7 +76,11 @@ public record KeeperControl(LocalHost host) {
         }
     }
 
-    /** Starts the unit of a new manifest in the running keeper, which is faster than its restart. If that fails, the restart is still due. */
+    /**
+     * Asks the running keeper to start the unit of a new manifest, which is faster than restarting the keeper. On
+     * success, the manifest gets the modification time of the pid file, so that {@link #startUnlessItHasRead} does not
+     * restart the keeper for it.
+     */
     void offer(Path manifest) throws IOException {
         if (runs()
                 && host.muster()
@@ -84,14 +91,17 @@ public record KeeperControl(LocalHost host) {
         }
     }
 
-    /** Notes that the keeper has read the manifests as they are now. */
+    /** Records that the keeper has read the current manifests, by updating the modification time of its pid file. */
     void noteRead() throws IOException {
         if (Files.isRegularFile(pidFile(), LinkOption.NOFOLLOW_LINKS)) {
             Files.setLastModifiedTime(pidFile(), FileTime.from(Instant.now()));
         }
     }
 
-    /** Like {@link #start}, for a caller that holds the lease. */
+    /**
+     * Starts or restarts the keeper without extending its lease. To keep the units listed, call {@link #holdLease}
+     * first.
+     */
     void restart() throws IOException {
         if (host.systemd().runs()) {
             host.systemd().reload();
@@ -123,7 +133,10 @@ public record KeeperControl(LocalHost host) {
         }
     }
 
-    /** Keeps the units listed until the next keeper has taken them over. The command that does this ends by itself. */
+    /**
+     * Starts a background command that extends the keeper's lease, so that its units stay listed until the next keeper
+     * has taken them over. That command exits by itself.
+     */
     void holdLease() throws IOException {
         if (!runs()) {
             return;
@@ -155,7 +168,8 @@ public record KeeperControl(LocalHost host) {
                 host.systemd().disable(Systemd.KEEPER);
             }
         } else if (runs()) {
-            // Whoever owns the directory can write any number into the file.
+            // Sends the signal as the owner of the data directory, because that user can write any process id into the
+            // pid file.
             String owner = Files.getOwner(host.path(HostFile.KEEPER_DATA)).getName();
             String text = new String(ForeignFiles.HOST.read(pidFile(), MAX_PID_BYTES), StandardCharsets.UTF_8)
                     .lines()

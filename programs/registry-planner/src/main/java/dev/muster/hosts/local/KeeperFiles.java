@@ -67,7 +67,7 @@ record KeeperFiles(LocalHost host) {
                             + " was edited and stays. To get the one of this release, move the changes to a drop-in file"
                             + " (systemctl edit muster-keeper), delete the file, and run: hosts.sh restart");
         } else if (host.installation().isPackaged()) {
-            // It is from before the package, and would hide the unit of that.
+            // This unit file predates the package, and would override the unit file that the package installs.
             Files.deleteIfExists(unit());
         } else {
             host.files()
@@ -88,7 +88,10 @@ record KeeperFiles(LocalHost host) {
         return checksums;
     }
 
-    /** Adds to the files that start the keeper, and keeps the options that they have. */
+    /**
+     * Changes the systemd unit or the start script so that the keeper runs as root, with a default user for its units.
+     * Keeps the keeper's existing options.
+     */
     private void runAsRoot() throws IOException {
         if (!host.system().has(HostFile.VARIABLES)) {
             host.files().put(HostFile.VARIABLES, "# Variables of the keeper and the backups.");
@@ -98,8 +101,8 @@ record KeeperFiles(LocalHost host) {
             return;
         }
         if (host.systemd().runs()) {
-            // Its name sorts after that of "systemctl edit", so that no other file can start a keeper of root without a
-            // default user.
+            // The name of this drop-in sorts after the one that "systemctl edit" creates, so that no other file can
+            // start the keeper as root without a default user.
             putDropIn("users.conf", """
                     # hosts.sh wrote this file. Add further options of the keeper to its last line.
                     [Service]
@@ -124,8 +127,9 @@ record KeeperFiles(LocalHost host) {
     }
 
     /**
-     * Makes systemd start the keeper only when the data directories are mounted. StateDirectory implies that, but the drop-in for root
-     * removes it. A file of its own, because operators edit that drop-in.
+     * Makes systemd start the keeper only when the data directories are mounted. StateDirectory implies that, but the
+     * drop-in that runs the keeper as root clears StateDirectory. The setting is in a separate drop-in, because
+     * operators edit the other one.
      */
     void waitForDisks() throws IOException {
         String name = "mounts.conf";
@@ -151,7 +155,10 @@ record KeeperFiles(LocalHost host) {
                         text);
     }
 
-    /** Lets the commands of root on a host for services find the nodes. */
+    /**
+     * Adds MUSTER_ENDPOINTS to the shell profile, so that the commands that root runs on a host for services find the
+     * nodes.
+     */
     void addEndpointsToProfile() throws IOException {
         Path variables = host.path(HostFile.VARIABLES);
         if (!OwnedFiles.read(profile()).contains(variables.toString())) {
@@ -178,7 +185,7 @@ record KeeperFiles(LocalHost host) {
                 .collect(Collectors.joining("\n"));
     }
 
-    /** Returns why that command cannot be given to root, if it cannot. */
+    /** Returns why the keeper's start command cannot be changed to run as root; empty if it can. */
     Optional<String> problemOfCommand() throws IOException {
         String start = host.installation().home() + "/bin/muster keeper run";
         String command = command();

@@ -55,7 +55,10 @@ record KeeperVariables(LocalHost host) {
         return List.of(get(ENDPOINTS).split("[, ]", -1)).containsAll(endpoints);
     }
 
-    /** Lets the keeper of a host for services use these nodes. The variable stays if it names further ones, such as those of a second site. */
+    /**
+     * Sets MUSTER_ENDPOINTS for the keeper of a host for services. An existing value is kept if it contains all these
+     * endpoints, because it may name further ones, such as those of a second site.
+     */
     void useEndpoints(String endpoints) throws IOException {
         // systemd ignores a line that begins with "export".
         boolean isIgnored =
@@ -65,7 +68,10 @@ record KeeperVariables(LocalHost host) {
         }
     }
 
-    /** Lets the keeper use the cluster in {@code peers}. The variable of a host for services would win, so it stays only if it names all members. */
+    /**
+     * Makes the keeper find the nodes through the setting {@code peers}. MUSTER_ENDPOINTS, which a former host for
+     * services has, takes precedence over that setting, so it is commented out unless it names all members.
+     */
     void usePeers(List<PeerLine> members) throws IOException {
         if (!get(ENDPOINTS).isEmpty() && !namesAll(PeerLine.endpointsOf(members))) {
             replace(lines().map(line -> assigns(line, Set.of(ENDPOINTS))

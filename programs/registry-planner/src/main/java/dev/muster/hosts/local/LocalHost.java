@@ -7,7 +7,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * The host on which this program runs, during one request. Its parts keep no state, and read the host anew for each question.
+ * The host on which this program runs, during one request. The objects that its methods return cache nothing: each call
+ * reads the current state of the host.
  *
  * @param release the name of the release that the command installs, such as {@code muster-0.8.0}; empty if it installs none
  */

@@ -21,7 +21,10 @@ record MusterCommands(LocalHost host) {
                 .with(keeperCertificate());
     }
 
-    /** Returns the variables that name the keeper's certificate. If TLS was set up by hand, they name that of the node, which may read the status. */
+    /**
+     * Returns the variables that name the keeper's certificate. If TLS was set up by hand, they name the node's
+     * certificate instead, which has the permission to read the cluster's status.
+     */
     private Map<String, String> keeperCertificate() throws IOException {
         if (!host.system().variables().getOrDefault("MUSTER_CERT", "").isEmpty()) {
             return Map.of();
@@ -79,7 +82,10 @@ record MusterCommands(LocalHost host) {
                 .lines());
     }
 
-    /** Returns the cells of each instance of a service of Muster itself. There are none while the registry does not answer. */
+    /**
+     * Lists the instances of one of Muster's own services, as a row of {@code --write-out simple} for each. Returns no
+     * rows while the registry does not answer.
+     */
     List<List<String>> instancesOf(String service) throws IOException {
         return asKeeper("services", "get", service, "--namespace", "muster", "--write-out", "simple")
                 .withoutErrors()

@@ -24,7 +24,8 @@ public record NodeControl(LocalHost host) {
             return;
         }
         UnitFile manifest = host.nodeFiles().manifest();
-        // A stop has disabled this unit, and the release of this host has no manifest in its place.
+        // The node was installed by hand as a systemd service, which an earlier stop has disabled. No keeper manifest
+        // replaces that service yet, so it is enabled again.
         if (!manifest.exists() && host.systemd().has(Systemd.SERVER)) {
             host.systemd().control("enable", "--quiet", "--now", Systemd.SERVER).run();
             host.reply().output("muster-server.service is started");
@@ -98,7 +99,7 @@ public record NodeControl(LocalHost host) {
         if (manifest.exists()) {
             stopUnit(manifest);
         }
-        // A node outlives its keeper.
+        // Looks for the process even so, because a node keeps running after its keeper has ended.
         Optional<Long> pid = host.nodeProcess().find();
         if (pid.isPresent() && host.nodeProcess().hasOurSettings(pid.get())) {
             ProcessHandle.of(pid.get()).ifPresent(ProcessHandle::destroy);
@@ -143,7 +144,7 @@ public record NodeControl(LocalHost host) {
         var unused = host.muster().command("keeper", "ps").exitCode(host.reply()::output);
         Path log = host.path(HostFile.KEEPER_DATA)
                 .resolve("logs/" + host.nodeFiles().manifest().unit() + ".log");
-        // The owner of the directory may have linked the log to any file.
+        // Reads the log as the owner of the directory, because that user may have replaced it with a link to any file.
         String owner = Files.getOwner(host.path(HostFile.KEEPER_DATA)).getName();
         host.accounts()
                 .as(owner, "tail", "-n", LOG_LINES, "--", log)

@@ -22,7 +22,7 @@ public record NodeData(LocalHost host) {
         return Files.exists(directory().resolve(name));
     }
 
-    /** Whether it has a backup with which no node has started yet. */
+    /** Whether the directory contains a restored backup with which no node has started yet. */
     boolean isRestored() {
         return has("restore");
     }

@@ -40,7 +40,10 @@ public record NodeFiles(LocalHost host) {
                         .anyMatch(name -> unit.document().value(name).contains(settings));
     }
 
-    /** Writes the settings. Also writes the files that start the node, unless the host uses another release, to which they belong. */
+    /**
+     * Writes the node's settings. Also writes the manifest and the files that start the keeper, but only if the host
+     * uses the release of this command, because those files have to match the release in use.
+     */
     public void configure(Plan plan) throws IOException {
         if (isNewNode() && !host.installation().usesRelease()) {
             host.installation().use();
@@ -61,7 +64,10 @@ public record NodeFiles(LocalHost host) {
                         && host.nodeProcess().find().isEmpty());
     }
 
-    /** The keeper and the commands also read the members of the cluster from {@code peers}. */
+    /**
+     * Creates the node's settings file, or updates its {@code peers}. The keeper and the {@code muster} commands also
+     * find the cluster's members through that setting.
+     */
     void writeSettings(Plan plan) throws IOException {
         if (isNewNode()) {
             host.variables().usePeers(plan.members());
@@ -110,8 +116,9 @@ public record NodeFiles(LocalHost host) {
     }
 
     /**
-     * Sets {@code bootstrap}, which a node reads at its next start. The file keeps its time, so that no keeper is restarted for it, and
-     * FILE.old keeps the former members.
+     * Sets {@code bootstrap}, which a node reads at its next start. The settings file keeps its modification time, so
+     * that the change does not cause a restart of the keeper. FILE.old is left alone, because it records the former
+     * members.
      */
     public void setBootstrap(boolean isAllowed) throws IOException {
         Path file = host.path(HostFile.SETTINGS);
@@ -159,7 +166,11 @@ public record NodeFiles(LocalHost host) {
         }
     }
 
-    /** The probe has to follow the address and the port of the node. With the default limits, the keeper would end a node that starts slowly. */
+    /**
+     * Returns the node's manifest with corrections. A generated readiness probe is updated to the node's address and
+     * port. Missing {@code start} and {@code restart} keys are taken from the example, because with their defaults the
+     * keeper would end a node that starts slowly. With separate users, a missing {@code user} is added.
+     */
     private YamlDocument corrected(YamlDocument source, YamlDocument example) throws IOException {
         YamlDocument result = source;
         if (source.entry("ready").startsWith(GENERATED_PROBE)

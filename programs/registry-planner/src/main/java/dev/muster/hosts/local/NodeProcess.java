@@ -34,7 +34,11 @@ record NodeProcess(LocalHost host) {
         LISTENING
     }
 
-    /** Other nodes, such as those of a test cluster, have other settings. Any user can give a process these arguments, so its user counts too. */
+    /**
+     * Finds the process id of this host's node. The process must name this host's settings file, which excludes other
+     * nodes, such as those of a test cluster. Its user is checked too, because any user can start a process with the
+     * same arguments.
+     */
     Optional<Long> find() throws IOException {
         String settings = host.path(HostFile.SETTINGS).toString();
         for (long pid : new TreeSet<>(PROCESSES.ids())) {
@@ -49,7 +53,10 @@ record NodeProcess(LocalHost host) {
         return Optional.empty();
     }
 
-    /** Programs such as sudo and runuser run as root with the arguments of a user's command. */
+    /**
+     * Whether the executable of the process is java. This excludes wrappers such as sudo and runuser, which run as root
+     * and have the arguments of a user's command.
+     */
     private static boolean runsJava(long pid) {
         try {
             return OwnedFiles.nameOf(Files.readSymbolicLink(HostSystem.PROC.resolve(pid + "/exe")))
@@ -59,7 +66,10 @@ record NodeProcess(LocalHost host) {
         }
     }
 
-    /** A node that was installed by hand can have any user, who then owns its data. */
+    /**
+     * Whether the process runs as a user that may run the node. That includes the owner of the data directory, because
+     * a node that was installed by hand can run as any user.
+     */
     private boolean hasUserOfNode(long pid) throws IOException {
         Set<Integer> users = new HashSet<>(Set.of(UserIds.ROOT));
         host.accounts().user(Ownership.NODE).ifPresent(user -> users.add(user.id()));
@@ -81,8 +91,8 @@ record NodeProcess(LocalHost host) {
         }
         Map<String, Integer> ports = portsBySocket();
         int port = NodeSettings.of(host).clientPort();
-        // The client port is the first that a node opens. If it has only others, "peers" had another port when it
-        // started.
+        // The node opens its client port first. If that port is closed but the process listens on another one, it was
+        // started when "peers" had a different port, and counts as listening.
         boolean listens = ports.containsValue(port)
                 ? ports.containsValue(port + 1)
                 : !Collections.disjoint(ports.keySet(), filesOf(pid.get()));

@@ -34,7 +34,7 @@ record NodeSettings(YamlDocument document, Optional<String> damage) {
         }
     }
 
-    /** Returns the document for a change, which must not replace a damaged file. */
+    /** Returns the document for editing. Fails if the file is damaged, so that an edit does not overwrite it. */
     YamlDocument intact() throws RequestFailure {
         if (damage.isPresent()) {
             throw new RequestFailure(damage.get());

@@ -22,7 +22,10 @@ public record Notes(LocalHost host) {
         return layout().equals(SEPARATE);
     }
 
-    /** Notes the state of the conversion, after all that was written before has reached the disks. */
+    /**
+     * Records the state of the conversion to separate users. It syncs the disks first, so that all earlier steps are
+     * durable before the state is.
+     */
     void setLayout(String state) throws IOException {
         String mark = mark();
         host.command("sync").runSilently();
@@ -39,7 +42,9 @@ public record Notes(LocalHost host) {
     }
 
     /**
-     * Writes the marker as the first line. With separate users, a second line makes the script of release 0.6.0 refuse this host, because it would give the data of node and keeper back to the services.
+     * Writes the marker of an unfinished command as the first line of its file. On a host with separate users, a second
+     * line makes {@code hosts.sh} of release 0.6.0 refuse the host, because that release would make the services' user
+     * the owner of the node's and the keeper's data again.
      */
     public void markUnfinished(String mark) throws IOException {
         write(

@@ -22,7 +22,10 @@ public record NotifierUnit(LocalHost host) {
         host.accounts().create(Ownership.NOTIFIER, "/nonexistent");
     }
 
-    /** Sends a test message to the URL, and then starts the notifier unless it runs. A URL that fails replaces no former one. */
+    /**
+     * Sends a test message to the URL, and then starts the notifier unless it runs. If the test fails, the former URL
+     * is kept.
+     */
     public void install(String url) throws IOException {
         createUser();
         Path file = host.path(HostFile.NOTIFIER_URL);

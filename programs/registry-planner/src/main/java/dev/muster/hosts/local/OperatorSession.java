@@ -7,13 +7,19 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** The certificate of the person who runs {@code hosts.sh}, for one request. Only root can read it. For one thread. */
+/**
+ * Stores the certificate and key of the person who runs {@code hosts.sh} in a temporary directory that only root can
+ * read, and prepares commands that use them. Lasts for one request. For one thread.
+ */
 final class OperatorSession implements AutoCloseable {
     private final LocalHost host;
     private final Path directory;
     private final boolean hasCertificate;
 
-    /** Without the TLS of {@code hosts.sh}, commands use the credentials of the keeper instead. */
+    /**
+     * Stores the operator's files. Unless {@code hosts.sh} has set up TLS for the cluster, commands use the keeper's
+     * credentials instead.
+     */
     OperatorSession(LocalHost host, PemFiles operator) throws IOException {
         this.host = host;
         this.hasCertificate = !operator.isEmpty() && host.certificates().areUsed();

@@ -17,12 +17,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** Writes files and directories with their owners and modes. Only for paths that no other user than root can redirect. */
+/**
+ * Writes files and directories with their owners and modes. Use it only for paths in which no user other than root can
+ * replace a component with a symbolic link.
+ */
 record OwnedFiles(LocalHost host) {
     static final int PRIVATE = 0600;
     static final int PUBLIC = 0644;
 
-    /** Like {@link #put(Path, int, String)}. A file that exists keeps its mode, and a new one gets that of the table. */
+    /**
+     * Like {@link #put(Path, int, String)}. A file that exists keeps its mode, and a new one gets the mode that
+     * {@link HostFile} defines.
+     */
     void put(HostFile file, String text) throws IOException {
         Path path = host.path(file);
         put(path, Files.exists(path) ? modeOf(path) : file.ownership().mode(), text);
@@ -68,7 +74,10 @@ record OwnedFiles(LocalHost host) {
         host.reply().output("wrote " + file);
     }
 
-    /** Writes a file beside another one, which it is to replace. Only its owner can read it, and the keeper ignores its name. */
+    /**
+     * Writes a temporary file beside {@code file}, which the caller then renames to {@code file}. Only its owner can
+     * read the temporary file, and it has a name that the keeper ignores.
+     */
     static Path draft(Path file, String text) throws IOException {
         Path draft = file.resolveSibling("." + file.getFileName() + ".draft");
         Files.deleteIfExists(draft);

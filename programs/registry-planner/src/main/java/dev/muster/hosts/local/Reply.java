@@ -11,7 +11,10 @@ public interface Reply {
     /** Adds a line of a message for the operator. */
     void error(String line);
 
-    /** Adds a fact for the planner, as one line. A longer one would be split, and its rest would count as another fact. */
+    /**
+     * Adds a fact for the planner, as one line. A fact that is too long for a line is reported as a problem instead,
+     * because the line would be split and its rest would count as another fact.
+     */
     default void fact(String key, Object value) {
         String line = key + " " + value.toString().replaceAll("[\\p{Cntrl}&&[^\\t]]", " ");
         output(

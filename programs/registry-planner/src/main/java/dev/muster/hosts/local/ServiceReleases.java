@@ -21,9 +21,14 @@ import java.util.stream.Stream;
 public record ServiceReleases(LocalHost host, DeployedService service) {
     /** Stands for the release of a host that has no unit of the service. */
     static final String NONE = "none";
-    /** The note of a command that has begun to change this host: its name, its release and the former one. */
+    /**
+     * The name of the state file that records an unfinished command on this host: the command, its target release and
+     * the former release.
+     */
     private static final String PENDING = "pending";
-    /** The note of the releases that this host has got together with others. */
+    /**
+     * The name of the state file that records which releases this host has received together with which other hosts.
+     */
     private static final String SHARED = "shared";
 
     /** The key of the manifest that names the variables of the service. */
@@ -53,10 +58,10 @@ public record ServiceReleases(LocalHost host, DeployedService service) {
     }
 
     /**
-     * States the facts of the service when no deployment runs.
+     * Waits until the keeper runs no deployment of the service, and then reports the facts about the service.
      *
-     * @param release the one that is to be deployed; empty for a rollback
-     * @param checksum that of its files
+     * @param release the release that is to be deployed; empty for a rollback
+     * @param checksum the checksum of that release's files
      */
     public void survey(String user, String release, String checksum) throws IOException {
         Reply reply = host.reply();
@@ -146,7 +151,11 @@ public record ServiceReleases(LocalHost host, DeployedService service) {
         }
     }
 
-    /** An operator may have given the service a directory inside a release. Unlike a walk by names, rm follows no link that appears meanwhile. */
+    /**
+     * Deletes the temporary release directories. The service may be able to write there, if an operator has given it a
+     * directory inside a release. So this uses {@code rm}, which unlike a traversal by path names follows no symbolic
+     * link that appears during the deletion.
+     */
     private void deleteDrafts() throws IOException {
         List<Path> drafts = OwnedFiles.list(directory(), DRAFT + "*");
         if (!drafts.isEmpty()) {
@@ -206,7 +215,10 @@ public record ServiceReleases(LocalHost host, DeployedService service) {
         host.reply().output("complete");
     }
 
-    /** Returns to a release with the secrets of the last completed command, so it also takes back those of an unfinished deployment. */
+    /**
+     * Rolls back to a release. It gets the secrets of the last completed command, so the secrets of an unfinished
+     * deployment are discarded.
+     */
     public void rollBack(String release, String former, Attribution by) throws IOException {
         service.writeNote(PENDING, List.of("rollback " + release + " " + former));
         returnTo(release, true, by);
@@ -222,7 +234,10 @@ public record ServiceReleases(LocalHost host, DeployedService service) {
                 .run();
     }
 
-    /** Notes the end of a command, and deletes the surplus releases. No part of one stays under its name. */
+    /**
+     * Records the end of a command, and deletes the surplus releases. Each is renamed first, so that an interrupted
+     * deletion leaves no partial release under its id.
+     */
     public void finish(List<String> surplus, List<String> shared) throws IOException {
         if (Files.isDirectory(directory()) && !shared.equals(service.note(SHARED))) {
             service.writeNote(SHARED, shared);

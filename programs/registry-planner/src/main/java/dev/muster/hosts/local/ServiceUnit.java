@@ -18,12 +18,15 @@ public record ServiceUnit(LocalHost host, String name) {
         return host.muster().command("keeper", command, name);
     }
 
-    /** Replaces each process by one of the manifest's file. */
+    /** Replaces each process of the unit with a new one, started from the current manifest file. */
     public void restart(Attribution by) throws IOException {
         keeper("replace").with(by.variables()).run();
     }
 
-    /** Prints the log, in which the keeper's command hides secrets. {@code options} are those of that command. */
+    /**
+     * Prints the unit's log through {@code muster keeper logs}, which hides secrets. {@code options} are passed to that
+     * command.
+     */
     public void printLog(List<String> options) throws IOException {
         keeper("logs").and(options).run();
     }

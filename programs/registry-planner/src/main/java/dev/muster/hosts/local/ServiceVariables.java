@@ -13,31 +13,41 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The variables of a deployed service on this host: the way to the registry, and its secrets. Only root can read the files.
+ * Maintains the environment files of a deployed service on this host. They contain the variables for reaching the
+ * registry, and the service's secrets. Only root can read the files.
  *
- * <p>The manifest of a service with secrets names one of two numbered files. A deployment stages new secrets in the one that the running
- * manifest does not name, so a crash or reboot starts each manifest with its own secrets. At the end of the command, all files get the
- * secrets that apply, so each earlier release gets them at a rollback.
+ * <p>The manifest of a service with secrets names one of two numbered files. A deployment stages new secrets in the one
+ * that the running manifest does not name, so a crash or reboot starts each manifest with its own secrets. At the end
+ * of the command, all files get the current secrets, so that a rollback to any earlier release uses them too.
  */
 record ServiceVariables(LocalHost host, DeployedService service) {
-    /** The file for releases that were deployed without secrets. {@code hosts.sh} of release 0.7.0 rewrites it without them. */
+    /**
+     * The environment file for releases that were deployed without secrets. {@code hosts.sh} of release 0.7.0 drops all
+     * secrets when it rewrites this file.
+     */
     static final String PLAIN = "environment";
 
     private static final String FIRST = "environment.1";
     private static final String SECOND = "environment.2";
 
-    /** The secrets of the last completed command. */
+    /** The name of the file with the secrets of the last completed command. */
     private static final String SECRETS = "secrets";
 
     private static final String STAGED_SECRETS = "secrets.new";
 
-    /** The note with the file that has the staged secrets, and then with {@link #ACCEPTED} if the unit has become ready with them. */
+    /**
+     * The name of the state file of a deployment with new secrets. Its first line names the environment file that has
+     * the staged secrets. A second line, {@code accepted}, is added once the unit has become ready with them.
+     */
     private static final String STAGE = "stage";
 
     private static final String ACCEPTED = "accepted";
     private static final int HTTP_PORT_OFFSET = 2;
 
-    /** Returns the digest of the secrets that apply; empty if there are none. */
+    /**
+     * Returns the digest of the current secrets: the staged ones once the unit has become ready with them, otherwise
+     * those of the last completed command. Empty if there are none.
+     */
     String digest() throws IOException {
         return digestOf(read(isAccepted() ? STAGED_SECRETS : SECRETS));
     }
@@ -48,20 +58,27 @@ record ServiceVariables(LocalHost host, DeployedService service) {
                 && !read(PLAIN).endsWith(read(SECRETS));
     }
 
-    /** Keeps the secrets that apply, and returns the file that a new manifest has to name. */
+    /**
+     * Prepares a deployment that keeps the current secrets. Returns the environment file that the new manifest has to
+     * name.
+     */
     Path keep() throws IOException {
         settle();
         write();
         return service.ownFile(read(SECRETS).isEmpty() ? PLAIN : FIRST);
     }
 
-    /** Puts new secrets beside those that apply, and returns the file that the new manifest has to name. */
+    /**
+     * Stages new secrets without overwriting the current ones. Returns the environment file that the new manifest has
+     * to name.
+     */
     Path stage(String secrets, String fileOfManifest) throws IOException {
         if (isAccepted() && !digest().equals(digestOf(secrets))) {
             settle();
         }
-        // After an interrupted failure, the manifest's file names the staged variables, although the keeper does not
-        // use it.
+        // Reuses the file of an unfinished deployment. If that deployment failed and was interrupted, the manifest on
+        // disk already names the staged file although the keeper does not use that manifest, so it cannot tell which
+        // file is free.
         String file = service.note(STAGE).stream()
                 .findFirst()
                 .orElse(service.ownFile(FIRST).toString().equals(fileOfManifest) ? SECOND : FIRST);
@@ -99,7 +116,7 @@ record ServiceVariables(LocalHost host, DeployedService service) {
         return service.note(STAGE).contains(ACCEPTED) && Files.exists(service.ownFile(STAGED_SECRETS));
     }
 
-    /** Brings the files up to date. */
+    /** Rewrites each environment file that lacks the current registry variables or its secrets. */
     void write() throws IOException {
         String registry = String.join("\n", registryVariables()) + "\n";
         for (String name : List.of(PLAIN, FIRST, SECOND)) {
@@ -116,7 +133,7 @@ record ServiceVariables(LocalHost host, DeployedService service) {
         }
     }
 
-    /** Returns the variables from which the starter and the clients find the registry. */
+    /** Returns the variables from which the Spring Boot starter and the client libraries find the registry. */
     private List<String> registryVariables() throws IOException {
         String endpoints = host.variables().endpoints();
         List<String> lines = new ArrayList<>(List.of(

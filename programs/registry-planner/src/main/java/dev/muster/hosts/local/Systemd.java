@@ -8,7 +8,7 @@ import java.util.List;
 /** The service manager of the host, which may have none. */
 record Systemd(LocalHost host) {
     static final String KEEPER = "muster-keeper";
-    /** Runs the node without a keeper, in an installation by hand. */
+    /** The systemd unit that runs the node without a keeper, on a host that was installed by hand. */
     static final String SERVER = "muster-server";
 
     boolean runs() {

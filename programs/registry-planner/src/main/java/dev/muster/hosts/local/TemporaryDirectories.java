@@ -50,7 +50,8 @@ public final class TemporaryDirectories {
                 DurableFile.deleteFolder(directory);
             }
         } catch (IOException | UncheckedIOException | NumberFormatException e) {
-            // Another program deletes it at the same time, or has given it that name.
+            // Another program is deleting the directory at the same time, or the directory is not ours and only has a
+            // similar name.
         }
     }
 }

@@ -21,7 +21,10 @@ record UnitFile(Path file, YamlDocument document) {
     private static final String SUFFIX = ".yaml";
     private static final int MAX_BYTES = 1 << 20;
 
-    /** A manifest may be a link to a file of its service, who can make it a pipe or very large. */
+    /**
+     * Reads a manifest; the document is empty if that fails. The read is guarded, because the manifest may be a link to
+     * a file that its service controls, and the service could make that a pipe or very large.
+     */
     static UnitFile read(Path file) {
         try {
             return new UnitFile(file, YamlDocument.parse(TextFile.decode(ForeignFiles.HOST.read(file, MAX_BYTES))));

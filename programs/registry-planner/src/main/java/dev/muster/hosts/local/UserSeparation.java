@@ -21,7 +21,10 @@ public record UserSeparation(LocalHost host) {
     private static final long HOME_SECONDS = 5;
     private static final long END_SECONDS = 60;
 
-    /** What decides which programs root starts, and with which secrets. */
+    /**
+     * The files and directories that determine which programs root starts, and with which secrets. Services must not be
+     * able to change them.
+     */
     private static final List<HostFile> TRUSTED_BY_ROOT = List.of(
             HostFile.CONFIGURATION,
             HostFile.MANIFESTS,
@@ -31,7 +34,10 @@ public record UserSeparation(LocalHost host) {
             HostFile.SETTINGS,
             HostFile.START_SCRIPT);
 
-    /** States all that prevents the conversion, and what it would do with the units. Changes nothing. */
+    /**
+     * Reports each problem that prevents the conversion, and what the conversion would do with the units. Changes
+     * nothing.
+     */
     public void check() throws IOException {
         findings().lines().forEach(host.reply()::output);
     }
@@ -123,7 +129,8 @@ public record UserSeparation(LocalHost host) {
                 host.files().createDirectory(directory);
             }
         }
-        // vipw notices a change by the time of the file, in seconds.
+        // Retries for a few seconds, because vipw detects an edit by the file's modification time in whole seconds, and
+        // can miss one.
         host.require(
                 HOME_SECONDS,
                 this::moveHome,
@@ -149,7 +156,10 @@ public record UserSeparation(LocalHost host) {
         }
     }
 
-    /** Returns whether the services have another home than the data of the node. usermod refuses a user that has processes. */
+    /**
+     * Moves the home of the services' user away from the node's data directory, and returns whether that has succeeded.
+     * Falls back to vipw, because usermod refuses a user that has running processes.
+     */
     private boolean moveHome() throws IOException {
         Path home = host.path(HostFile.SERVICES_HOME);
         if (hasFormerHome()
@@ -228,7 +238,10 @@ public record UserSeparation(LocalHost host) {
         }
     }
 
-    /** {@code filesOfServices} are the names in the data directory that belong to the home of the services. */
+    /**
+     * Makes the node's user the owner of the data directory. First moves the entries {@code filesOfServices}, which
+     * belong to the former home of the services, to their new home.
+     */
     private void handOverData(List<String> filesOfServices) throws IOException {
         Path data = host.path(HostFile.NODE_DATA);
         for (String name : filesOfServices) {

@@ -39,7 +39,8 @@ public record Envelope(String release, HostRequest request) {
                     .asSubclass(HostRequest.class);
             return new Envelope(json.get("release").getAsString(), JSON.fromJson(json.get("request"), type));
         } catch (ClassNotFoundException | RuntimeException e) {
-            // The text may contain a key.
+            // The message names only the type of the exception, because its text may quote a private key from the
+            // request.
             throw new ProtocolException("an invalid request (" + e.getClass().getSimpleName() + ")");
         }
     }

@@ -8,7 +8,10 @@ import java.util.List;
 
 /** A request that changes the installation, the node or the keeper of a host. Each one can be repeated. */
 public sealed interface HostChange extends HostRequest {
-    /** Its input is an archive of the release, unless the host has that. */
+    /**
+     * Installs the release. The input of the request is an archive of the release, unless the host already has that
+     * release.
+     */
     record Install(boolean forOneUser) implements HostChange {
         @Override
         public void run(RequestContext context) throws IOException {
@@ -51,7 +54,7 @@ public sealed interface HostChange extends HostRequest {
         }
     }
 
-    /** Its input is the backup. */
+    /** Restores a backup into the node's data directory. The input of the request is the backup. */
     record RestoreBackup(String mark) implements HostChange {
         @Override
         public void run(RequestContext context) throws IOException {

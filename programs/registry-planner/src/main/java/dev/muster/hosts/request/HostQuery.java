@@ -7,7 +7,10 @@ import java.util.List;
 
 /** A request that leaves nothing behind on the host. */
 public sealed interface HostQuery extends HostRequest {
-    /** States the facts of the host, with the addresses of these hosts, and which of these programs it lacks. */
+    /**
+     * Reports the facts of the host, including the addresses to which it resolves {@code names}, and which of
+     * {@code programs} it lacks.
+     */
     record Survey(List<String> names, List<String> programs) implements HostQuery {
         @Override
         public void run(RequestContext context) throws IOException {
@@ -36,7 +39,7 @@ public sealed interface HostQuery extends HostRequest {
         }
     }
 
-    /** Prints a line if the cluster may have hosts for services. */
+    /** Prints a line if the host has an inventory file, which means that the cluster may have hosts for services. */
     record FindInventory() implements HostQuery {
         @Override
         public void run(RequestContext context) {
@@ -75,7 +78,7 @@ public sealed interface HostQuery extends HostRequest {
         }
     }
 
-    /** Fails if the host has none. */
+    /** Fails if the host has no AOT cache that its JDK can use. */
     record FindAotCache() implements HostQuery {
         @Override
         public void run(RequestContext context) throws IOException {
@@ -140,7 +143,7 @@ public sealed interface HostQuery extends HostRequest {
         }
     }
 
-    /** The host holds the lock until the connection ends. */
+    /** Takes a lock in the registry. The host holds it until the ssh connection ends. */
     record TakeLock(String name) implements HostQuery {
         @Override
         public void run(RequestContext context) throws IOException {
@@ -155,7 +158,7 @@ public sealed interface HostQuery extends HostRequest {
         }
     }
 
-    /** {@code options} are those of {@code muster keeper logs}. */
+    /** Prints the log of a service. {@code options} are passed to {@code muster keeper logs}. */
     record ReadLog(String service, List<String> options) implements HostQuery {
         @Override
         public void run(RequestContext context) throws IOException {

@@ -28,11 +28,15 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The program on a host: runs one request after the other, and ends with the connection. It then releases what it holds at once, and
- * completes a running change, so that a broken connection leaves no half of one.
+ * The program that runs on a host: executes one request after the other, and exits when the connection ends. At that
+ * point it releases its lock and ports at once, but completes a running change, so that a broken connection leaves no
+ * change half done.
  */
 public final class HostSession {
-    /** What follows the marker in the line after which the program sends only frames. */
+    /**
+     * The word with which the program announces that it has started. It follows the connection's random marker in the
+     * last line of plain text; after that line, the program sends only frames.
+     */
     public static final String READY = "ready";
 
     private final HostSystem system;
@@ -109,7 +113,8 @@ public final class HostSession {
     private int run(Envelope envelope, RequestInput input) throws EOFException {
         HostRequest request = envelope.request();
         synchronized (held) {
-            // Nobody would learn the outcome of a request that begins now, and its lock is gone.
+            // Starts no request after the connection has ended: nobody would learn its outcome, and the deployment lock
+            // has been released.
             if (inbox.ended().isDone()) {
                 throw new EOFException();
             }
@@ -136,7 +141,10 @@ public final class HostSession {
         }
     }
 
-    /** A change goes on without a connection, so a failure to write is ignored. */
+    /**
+     * Sends a frame. A write failure only marks the connection as ended, because a running change has to continue
+     * without it.
+     */
     private synchronized void send(Frame frame) {
         try {
             if (!inbox.ended().isDone()) {

@@ -22,7 +22,10 @@ import java.util.concurrent.TimeUnit;
 
 /** The frames from the operator's machine. Its own threads read them, so that it notices the end of the connection during a request. Thread-safe. */
 final class Inbox {
-    /** Bounds the input that waits for a slow disk. */
+    /**
+     * The maximum number of queued frames. It bounds the memory for input that arrives faster than the disk can store
+     * it.
+     */
     private static final int MAX_FRAMES = 64;
 
     private static final Duration POLL = Duration.ofMillis(200);
@@ -32,7 +35,7 @@ final class Inbox {
 
     private final Semaphore room = new Semaphore(MAX_FRAMES);
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    /** Runs while this side waits for the next frame. */
+    /** The deadline for the next frame. It is set only while this side is waiting for one. */
     private volatile Optional<Deadline> silence = Optional.empty();
 
     /** Begins to read. The connection also counts as ended after this time without a frame. */

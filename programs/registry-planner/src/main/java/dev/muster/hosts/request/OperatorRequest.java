@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A request with the certificate and the key of the operator. Only the host of a node gets one, and has them only while it runs. */
+/**
+ * A request that carries the operator's certificate and key. It is sent only to the host of a node, which keeps the
+ * certificate and the key only while the request runs.
+ */
 public sealed interface OperatorRequest extends HostRequest {
     /** Waits for a state of the cluster with a command of {@code muster tour}, and prints what it sees if that does not come. */
     record Observe(PemFiles operator, String endpoints, String members, long seconds, List<String> command)
@@ -39,7 +42,10 @@ public sealed interface OperatorRequest extends HostRequest {
         }
     }
 
-    /** Uses the members in {@code peers} of the host, because a new node knows no leader yet. */
+    /**
+     * Runs {@code muster members}. It contacts the members in the host's setting {@code peers}, because a new node
+     * knows no leader yet.
+     */
     record ChangeMembers(PemFiles operator, List<String> words) implements OperatorRequest {
         @Override
         public void run(RequestContext context) throws IOException {

@@ -6,7 +6,10 @@ import dev.muster.hosts.wire.Frame;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** The data that follows one request. It ends only if it is complete: otherwise reading fails. For one thread. */
+/**
+ * The stream of data that follows one request. It reports its end only if all data has arrived; otherwise reading
+ * fails. For one thread.
+ */
 final class RequestInput extends InputStream {
     private final Inbox inbox;
     private InputStream part = InputStream.nullInputStream();

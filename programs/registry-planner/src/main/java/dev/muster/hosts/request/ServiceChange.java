@@ -31,7 +31,7 @@ public sealed interface ServiceChange extends HostRequest {
         }
     }
 
-    /** Its input is an archive of the files. */
+    /** Unpacks a release of the service. The input of the request is an archive of its files. */
     record CopyRelease(String service, String release, String checksum) implements ServiceChange {
         @Override
         public void run(RequestContext context) throws IOException {
@@ -39,7 +39,10 @@ public sealed interface ServiceChange extends HostRequest {
         }
     }
 
-    /** Its input is the text of the secrets, if it has any. */
+    /**
+     * Deploys a release of the service. If {@code hasSecrets} is set, the input of the request is the text of the
+     * secrets.
+     */
     record Deploy(String service, String release, String former, String manifest, boolean hasSecrets, Attribution by)
             implements ServiceChange {
         @Override

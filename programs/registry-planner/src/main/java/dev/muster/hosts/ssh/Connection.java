@@ -40,7 +40,10 @@ final class Connection {
 
     private static final int MAX_LOGIN_CHARS = 1024 * 1024;
     private static final int DATA_BYTES = 64 * 1024;
-    /** A jump host's process can keep standard error open after ssh has ended. */
+    /**
+     * How long to wait for the rest of standard error after ssh has ended. The process for a jump host can keep that
+     * stream open.
+     */
     private static final Duration ERROR_GRACE = Duration.ofMillis(200);
 
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(5);
@@ -135,7 +138,8 @@ final class Connection {
         synchronized (this) {
             objection = objection.or(() -> Optional.of(reason));
         }
-        // A program that ssh has started, or a script in its place, would keep the streams open.
+        // Also ends the descendants, because a program that ssh (or a wrapper script in its place) has started would
+        // keep the streams open.
         if (process.isAlive()) {
             process.descendants().forEach(ProcessHandle::destroy);
             process.toHandle().destroy();
@@ -313,7 +317,8 @@ final class Connection {
     private synchronized void failPending(boolean hasLostConnection) {
         boolean hasFailedToStart = !ready.isDone() && !hasLostConnection && objection.isEmpty();
         if (hasFailedToStart) {
-            // Some images answer a login as root only with the name of another user.
+            // Shows what the login has printed: some machine images answer a login as root only with a message that
+            // names the user to log in as.
             greeting.forEach(pending::error);
             if (!hasBegun) {
                 pending.error("the login has ended without running the command (expected: bash, as root or with sudo)");

@@ -18,7 +18,7 @@ import java.util.zip.Checksum;
 
 /** The program that runs on hosts, with the script that starts it. Immutable. */
 public final class HostProgram {
-    /** The last file of the archive. The script takes no archive without it. */
+    /** The name of the last file in the archive. The start script rejects an archive without it as incomplete. */
     private static final String END = "complete";
 
     private final String script;
@@ -50,7 +50,10 @@ public final class HostProgram {
         return new HostProgram(script.toString(), FileTree.archiveOf(files), prerequisites, checksumOf(jars));
     }
 
-    /** Two builds differ by accident, not by intent: only root can give a host one. A cryptographic hash would delay each command. */
+    /**
+     * Returns a checksum that identifies this build of the program. CRCs suffice, because only root can put a build on
+     * a host, so there are no deliberate collisions. A cryptographic hash would delay each command.
+     */
     private static String checksumOf(List<Path> jars) throws IOException {
         List<Checksum> checksums = List.of(new CRC32(), new CRC32C());
         for (Path jar : jars) {
@@ -62,7 +65,10 @@ public final class HostProgram {
                 .collect(Collectors.joining());
     }
 
-    /** Bash reads no further than the last line, so the program gets all that follows. */
+    /**
+     * Writes the start script, followed by a line that calls it. Bash reads no further than that line, so all later
+     * bytes of the stream reach the program.
+     */
     void writeScript(OutputStream out, String marker) throws IOException {
         String call = String.join(
                 " ", "start", marker, checksum, Integer.toString(archive.length), String.join(" ", prerequisites));

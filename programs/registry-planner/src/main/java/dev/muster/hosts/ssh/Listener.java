@@ -5,12 +5,14 @@ package dev.muster.hosts.ssh;
 public interface Listener {
     Listener NONE = new Listener() {};
 
-    /** Returns whether the answer has to keep the line. */
+    /** Receives a line of the output. Returns whether the line should also be stored in the {@link Answer}. */
     default boolean output(String line) {
         return true;
     }
 
-    /** Whether the output has no limit, as that of a log. Such a listener must keep no line. */
+    /**
+     * Whether the output may have any size, like that of a log. If so, {@link #output} must return false for each line.
+     */
     default boolean isUnbounded() {
         return false;
     }

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Collects the answer to one call, within bounds. Thread-safe. */
 final class PendingAnswer {
-    /** An answer has some hundred lines. */
+    /** The size limit for the output of one call. It is far above a normal answer, which has a few hundred lines. */
     static final int MAX_OUTPUT_CHARS = 4 * 1024 * 1024;
 
     static final int ERROR_LINES = 25;

@@ -17,18 +17,29 @@ import java.util.stream.Stream;
 
 /** Runs calls as root on hosts. All calls to one host share a connection; if that has ended, the next call opens another one. Thread-safe. */
 public final class Ssh implements AutoCloseable {
-    /** By default, sshd begins to drop connections when ten have not authenticated yet. A jump host gets those of all hosts. */
+    /**
+     * The maximum number of simultaneous logins. By default, sshd begins to drop connections when ten have not
+     * authenticated yet, and the sshd of a jump host sees the connections to all hosts.
+     */
     static final int MAX_HANDSHAKES = 8;
 
-    /** Any login shell can run this. Bash gets the fields of SSH_CONNECTION, which sudo would not pass on. */
+    /**
+     * The command that starts bash as root on a host, in a syntax that any login shell accepts. It passes the fields of
+     * SSH_CONNECTION as arguments, because sudo would drop the variable.
+     */
     private static final String REMOTE_COMMAND = "exec sh -c '"
             + "if [ \"$(id -u)\" = 0 ]; then exec bash -s -- $SSH_CONNECTION; else exec sudo -n bash -s -- $SSH_CONNECTION; fi'";
 
     private static final List<String> OPTIONS = List.of(
             "-o", "BatchMode=yes", "-o", "ConnectTimeout=30", "-o", "ServerAliveInterval=10", "-o", "RequestTTY=no");
-    /** Longer than a host needs to release its lock. */
+    /**
+     * How long {@link #close} waits for the connections to end. This is longer than a host needs to release its lock.
+     */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
-    /** A survey and a request for a lock wait for nothing that takes this long, so a host that needs longer cannot hold up the others for good. */
+    /**
+     * The time limit for a survey and for a lock request. Neither normally takes this long, and without a limit one
+     * hanging host would block the command for all others.
+     */
     private static final Duration QUERY_TIMEOUT = Connection.START_TIMEOUT.plusMinutes(1);
 
     private final List<String> command;

@@ -8,7 +8,8 @@ import java.util.stream.Stream;
 /**
  * What a deployed service may use in the registry. Immutable.
  *
- * @param namespace that of its manifest, which it may read besides the usual one; empty if the manifest names none
+ * @param namespace the namespace in the service's manifest, which the service may read besides the default one; empty
+ *     if the manifest names none
  * @param endpoints the nodes at which the operator's machine admits it
  */
 public record Admission(String service, List<String> keyspaces, String namespace, String endpoints) {

@@ -3,7 +3,7 @@ package dev.muster.planner.step;
 
 import java.util.List;
 
-/** Changes the operator's directory of certificates, or gives hosts theirs. */
+/** A step that changes the operator's TLS directory, or installs certificates on hosts. */
 public sealed interface CertificateStep extends Change {
     record CreateAuthority(List<String> nodes) implements CertificateStep {
         @Override

@@ -3,7 +3,7 @@ package dev.muster.planner.step;
 
 import java.util.List;
 
-/** A step that only names what later steps refer to. */
+/** A step that changes nothing. It gives the executor a value that later steps use. */
 public sealed interface Declaration extends Step {
     /** The node of a host, and its client endpoint. */
     record Seat(String node, String endpoint) implements Declaration {}

@@ -20,10 +20,16 @@ public sealed interface Question extends Step {
     /** Asks whether all units can start with separate users. */
     record AskUnits() implements Question {}
 
-    /** Asks the first host who has access to the cluster, and all hosts for the keyspaces of their services. */
+    /**
+     * Asks the first host to list the principals with access to the cluster, and all hosts for the keyspaces of their
+     * services.
+     */
     record AskAccess() implements Question {}
 
-    /** Asks for the state of the service, and whether a host has these files. Both are empty in a rollback. */
+    /**
+     * Asks for the state of the service, and whether each host already has the files of this release. {@code release}
+     * and {@code checksum} are empty unless the command is a deployment.
+     */
     record AskReleases(String release, String checksum) implements Question {}
 
     /** Asks whether the hosts can return to a release. */
@@ -51,8 +57,9 @@ public sealed interface Question extends Step {
     record AskRemove(boolean deletesData) implements Question {}
 
     /**
-     * Ends the access of the service, and answers with {@code complete}; or with {@code runs} if the registry knows a unit of it at a
-     * keeper other than these. No dry run has this step.
+     * Revokes the service's access to the registry, and answers {@code complete}. If the registry knows a unit of the
+     * service at a keeper that is not among {@code keepers}, the access stays, and the answer is {@code runs}. No dry
+     * run has this step.
      */
     record AskDismiss(String endpoints, List<String> keepers) implements Question {}
 }

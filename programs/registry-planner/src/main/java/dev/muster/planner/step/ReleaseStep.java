@@ -56,10 +56,13 @@ public sealed interface ReleaseStep extends Change {
         }
     }
 
-    /** Notes in the directory of certificates which hosts have that of the service. */
+    /** Records in the TLS directory that the step's hosts have the service's certificate. */
     record NoteServiceHosts() implements ReleaseStep {}
 
-    /** Records the admitted keyspaces on the hosts, so that a later deployment that names only these needs no operator. */
+    /**
+     * Records the admitted keyspaces on the hosts, so that a later deployment that names only these keyspaces does not
+     * need the operator's certificate.
+     */
     record NoteKeyspaces(List<String> keyspaces) implements ReleaseStep {}
 
     record CopyRelease(String release, String checksum) implements ReleaseStep {
@@ -76,6 +79,9 @@ public sealed interface ReleaseStep extends Change {
         }
     }
 
-    /** Removes the note of the running command and the surplus releases, and notes which releases other hosts share. */
+    /**
+     * Deletes a host's record of the running command and its surplus releases, and records which releases it shares
+     * with other hosts.
+     */
     record FinishRelease(List<String> surplus, List<String> shared) implements ReleaseStep {}
 }

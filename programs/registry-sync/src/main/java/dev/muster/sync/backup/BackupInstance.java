@@ -15,7 +15,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * A folder with backups as an instance of the service {@code muster/backup}. Stateless.
+ * Builds the instances of the service {@code muster/backup}, each of which represents a backup folder in the registry.
+ * Stateless.
  */
 final class BackupInstance {
     private static final int MAX_HOST_CHARS = 64;
@@ -37,7 +38,10 @@ final class BackupInstance {
                 .status(InstanceStatus.DOWN);
     }
 
-    /** Describes a folder on this host with regular backups. Its id begins with the name of the host, for events. */
+    /**
+     * Describes a folder on this host with regular backups. Its id begins with the host name, so that events about the
+     * instance show the host.
+     */
     static ServiceInstance regular(Path folder, Duration interval) {
         return describe(folder, idPrefix(HostName.orElse("localhost")), "")
                 .metadata(BackupNames.INTERVAL, interval.toString());

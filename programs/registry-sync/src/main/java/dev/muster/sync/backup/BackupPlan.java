@@ -23,8 +23,9 @@ public record BackupPlan(Duration every, int keep, Optional<Path> program) {
     /** How many backups after changes are kept in addition to the scheduled ones. */
     static final int KEPT_AFTER_CHANGES = 3;
     /**
-     * Minimum time between two backups after changes. It bounds the load and the copies during a flood of changes, and
-     * leaves half of the promised minute to notice a change and save it.
+     * The minimum time between two backups that are triggered by changes. It limits the load and the number of copies
+     * during a flood of changes. A change is promised to be in a backup within a minute, which leaves 30 s to notice
+     * and save it.
      */
     static final Duration CHANGE_GAP = Duration.ofSeconds(30);
 
@@ -75,8 +76,8 @@ public record BackupPlan(Duration every, int keep, Optional<Path> program) {
     }
 
     /**
-     * Returns whether a backup after a change may follow the newest one now. The minimum gap ensures that its file name
-     * has a later second.
+     * Returns whether enough time has passed since the newest backup to save another one for a change. The gap is
+     * always long enough for the new file name to have a later second.
      */
     static boolean mayFollow(Entry newest, Instant now) {
         Duration gap = newest.kind() == Kind.AFTER_CHANGE ? CHANGE_GAP : BackupIntervals.MIN;

@@ -67,7 +67,8 @@ public final class BackupRegistration implements AutoCloseable {
             staleDeadline = context.deadline(STALE_AFTER);
         }
         InstanceStatus now = staleDeadline.isExpired() ? InstanceStatus.DOWN : InstanceStatus.UP;
-        // Each update creates a revision. If nothing else was written, there is nothing to publish.
+        // The previous update has itself created one revision. If that is the only new one, there is nothing to
+        // publish.
         if (now != status || (nextUpdate.isExpired() && revision > publishedRevision + 1)) {
             status = now;
             publishedRevision = revision;

@@ -202,8 +202,8 @@ final class BackupRound {
     }
 
     /**
-     * Whether the cluster has another epoch than the newest backups. Confirms the poll with the cluster, because the
-     * node that answered it can be left over from a former cluster.
+     * Whether the cluster has another epoch than the newest backups. If the last poll suggests that, the cluster is
+     * asked again, because the polled node can be left over from a former cluster.
      */
     private boolean hasOtherEpoch() {
         return changes.hasSeenOtherEpoch(newest)
@@ -212,9 +212,9 @@ final class BackupRound {
 
     /**
      * Deletes old backups down to {@code count}, but only if this process has saved {@code backup} and it belongs to
-     * the given epoch. The time of any other backup can come from a wrong clock, so it may be older than those that
-     * would be deleted. If the endpoints lead to two clusters, a backup is saved in each round, and would soon replace
-     * all others.
+     * the given epoch. The first condition is needed because the time of any other backup can come from a wrong clock,
+     * so that backup may really be older than those that would be deleted. The second is needed if the endpoints lead
+     * to two clusters: each round then saves a backup, and these would soon replace all others.
      */
     private void keep(int count, Whole backup, long epochId, Contents contents) throws IOException {
         if (backup.entry().equals(saved.get(backup.entry().kind()))

@@ -8,7 +8,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Asks a node what a backup has to contain, and remembers the answer. For one thread at a time. */
+/**
+ * Polls a node for the changes that the newest backup has to contain, such as those of keyspaces and access, and keeps
+ * the last answer. For one thread at a time.
+ */
 final class ChangePoller {
     /** The polling interval. Polling is needed because the backup role may not read events, keyspaces or principals. */
     static final Duration INTERVAL = Duration.ofSeconds(5);

@@ -9,8 +9,8 @@ import dev.muster.host.Deadline;
 import java.time.Duration;
 
 /**
- * Registers the instance of a followed backup that outlasts its process, so that the registry notices the end of the process.
- * Not thread-safe.
+ * Registers an instance without a lease for a followed backup. This instance stays after the backup's process has
+ * ended, so that the registry can report that the process is missing. Not thread-safe.
  */
 final class PersistentBackupMarker {
     private static final Duration RETRY_INTERVAL = Duration.ofMinutes(1);

@@ -28,9 +28,9 @@ import java.util.concurrent.TimeUnit;
  * epoch is saved within a minute. Backups with a future time are neither counted nor deleted. At the time limit of
  * {@code --then}, the program is killed with all its children.
  *
- * <p>At most one backup after a change is saved in 30 s, and the last three are kept also after a failure. A command
- * that was stopped saves such a backup after its start. The program of {@code --then} does not delay it.
- * After a restore, that backup is the first scheduled one.
+ * <p>At most one backup after a change is saved in 30 s, and the last three are kept also after a failure. A change
+ * that happened while the command was stopped is saved when it starts again. A running program of {@code --then} does
+ * not delay such a backup. After a restore, the first backup counts as a scheduled one.
  */
 public final class RegularBackups {
     /**
@@ -138,8 +138,9 @@ public final class RegularBackups {
     }
 
     /**
-     * Waits after a failure. A change ends the pause, because a failing program or a damaged old backup does not prevent a new
-     * one. A change that the round has failed to save does not. Returns whether to stop.
+     * Waits for the retry after a failed round. A new change in the cluster ends the pause early, because a failing
+     * {@code --then} program or a damaged old backup does not prevent saving it. A change that the round itself has
+     * failed to save does not end the pause. Returns whether to stop.
      */
     private boolean awaitRetry(Duration pause, boolean hasFailedToSave) {
         Deadline retry = context.deadline(pause);

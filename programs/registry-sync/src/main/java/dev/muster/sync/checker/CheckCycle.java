@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs one check: waits, probes, and writes what the {@link CheckEvaluation} decides. Each write directly follows a
  * probe, so no stale result is ever written. Every checker of the group has a cycle for the check, also one without a
- * role, so that a successor knows the history of the instance. Confined to the event loop thread.
+ * role, so that a checker that takes the check over knows the history of the instance. Confined to the event loop
+ * thread.
  *
  * <p>A new check runs at once, and the first failed probe is retried after 1 s. An instance is down when two probes in
  * a row of the second checker have failed, too. If the second checker overrules a failure, the result names both. A
@@ -133,8 +134,8 @@ final class CheckCycle implements Runnable {
     }
 
     /**
-     * Schedules the first probe. It runs at once if somebody waits for it: a starting instance, or the first checker,
-     * which needs a second opinion.
+     * Schedules the first probe after the roles or the listed state have changed. It runs at once if its result is
+     * awaited: by a starting instance, or by the first checker, which needs the second checker to confirm a failure.
      */
     private void planFirstProbe() {
         long now = context.now();

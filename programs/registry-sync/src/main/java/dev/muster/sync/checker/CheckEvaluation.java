@@ -10,14 +10,17 @@ import dev.muster.config.check.CheckResult;
 import java.util.Optional;
 
 /**
- * All that a checker knows about a check when a probe has ended, and the rules for what it then writes. Immutable.
+ * Decides what a checker writes after a probe. The components are all that the checker knows about the check at that
+ * moment. Immutable.
  *
- * @param check the declaration
- * @param listed what the registry says
+ * @param check the check that the instance declares
+ * @param listed the instance as the registry lists it
  * @param roles who runs the check
  * @param history the probes of this checker
- * @param askedSince since when the second checker can have known the listed result
- * @param heldUntil until when silence of this host changes no status, because the checker may be partitioned
+ * @param askedSince the earliest time at which the second checker can have seen the listed result; the wait for its
+ *     confirmation begins then
+ * @param heldUntil the time until which unanswered probes of the target's host do not change the status, because the
+ *     checker may be partitioned
  * @param now the time
  */
 record CheckEvaluation(
@@ -114,7 +117,9 @@ record CheckEvaluation(
             return write(InstanceStatus.DOWN, own);
         }
         long end = askedSince + SECOND_OPINION_MILLIS;
-        // The second checker does not confirm a result that waits, but it has had its time to overrule an old one.
+        // Publishes this checker's result unless it is listed already. A result that was held back for a suspected
+        // partition is published again as an ordinary one, because the second checker does not confirm held results.
+        // That is skipped if the second checker has already had its full time to overrule it.
         if (listed.silence()
                 .filter(silence -> silence.seenBy().equals(roles.self()) && (!silence.waits() || now >= end))
                 .isEmpty()) {

@@ -18,8 +18,8 @@ import java.util.Optional;
 /** The registration of a checker, and what it knows about its group. Not thread-safe. */
 final class GroupMembership {
     /**
-     * The maximum age of a view that a checker relies on. Nodes confirm views every 3 s. It is shorter than the lease,
-     * so that a checker stops before others take over its checks.
+     * The maximum age of a view that a checker relies on; nodes confirm views every 3 s. This age is shorter than the
+     * checker's lease, so that a disconnected checker stops before others take over its checks.
      */
     private static final Duration MAX_AGE = Duration.ofSeconds(8);
 

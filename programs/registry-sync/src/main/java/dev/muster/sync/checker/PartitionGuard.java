@@ -10,20 +10,24 @@ import java.util.Optional;
 
 /**
  * Detects that most hosts have stopped answering at the same time. The checker's own network is then the likelier
- * cause, so it waits before it marks them as down. The wait ends after a timeout, and for one host with any answer from
- * it, even a refused connection. Not thread-safe.
+ * cause, so it waits before it marks them as down. The wait ends after a timeout. For a single host it also ends with
+ * any answer from that host, even a refused connection. Not thread-safe.
  *
- * <p>The hosts of a checker are those for which it is the first checker. Results wait if more than half of them have
- * fallen silent within a minute, or if four have and no host answers any more. A waiting result is written at once, and
- * {@code muster explain}, {@code muster status}, {@code muster doctor} and the console show it. If the second checker
- * gets a refusal or an error from the target twice, the instance is down without the wait. If all checkers stop during
- * the wait, mirrors keep counting the instance as unhealthy until a checker probes it again.
+ * <p>The hosts of a checker are those for which it is the first checker. Status changes are delayed if more than half
+ * of these hosts have stopped answering within a minute, or if four have and no host answers any more. The check result
+ * itself is written at once, marked as waiting, and {@code muster explain}, {@code muster status},
+ * {@code muster doctor} and the console show it. If the second checker gets a refusal or an error from the target
+ * twice, the instance is down without the wait. If all checkers stop during the wait, mirrors keep counting the
+ * instance as unhealthy until a checker probes it again.
  */
 final class PartitionGuard {
     static final long HOLD_MILLIS = 60_000;
 
     private static final int MIN_HOSTS = 4;
-    /** How long no host must have answered before a partition is suspected. Timeouts come in batches, so a shorter time means nothing. */
+    /**
+     * For how long no host at all must have answered before that suggests a partition. Probes time out in batches, so a
+     * shorter time without an answer is normal.
+     */
     private static final long NO_ANSWER_MILLIS = 1_000;
 
     /** The hosts of this checker, each counted once per check for which this is the first checker. */
@@ -33,7 +37,7 @@ final class PartitionGuard {
 
     /**
      * The number of hosts that fell silent since any host last answered. This detects a partition early: probes are
-     * spread over their interval, so its first results are due before most hosts have been probed.
+     * spread over their interval, so the first status changes would be due before most hosts have been probed.
      */
     private int silentSinceLastAnswer;
 
@@ -56,7 +60,7 @@ final class PartitionGuard {
         lastAnswer = now;
     }
 
-    /** Records the first silence of an instance that is up. */
+    /** Records the first unanswered probe of an instance that is up, under the host of that instance. */
     void fellSilent(String host, long now) {
         if (silent.putIfAbsent(host, now) == null) {
             silentSinceLastAnswer++;

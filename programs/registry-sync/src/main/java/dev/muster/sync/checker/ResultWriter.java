@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes check results in the session of the checker, so that a write that the network has delayed is refused once the
- * lease has ended, or after a restore. The client sends many writes in one frame; in an atomic batch, one conflict
- * would reject them all. Confined to the event loop thread.
+ * lease has ended, or after a restore. Each result is a separate write, because one conflict would reject a whole
+ * atomic batch; the client still sends many writes in one frame. Confined to the event loop thread.
  */
 final class ResultWriter {
     private static final int MAX_UNANSWERED = 1_024;

@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Runs the tasks of a daemon on its one thread. The first exception ends the daemon: with a defect it would stay registered, and
- * keep checks or a lock without doing their work. Thread-safe.
+ * Runs the tasks of a daemon on its one thread. The first exception ends the daemon, because a defective daemon would
+ * otherwise stay registered, and hold on to its checks or its lock without doing the work. Thread-safe.
  */
 public final class DaemonLoop implements AutoCloseable {
     /** The capacity of the log queue. If nobody reads the log, further lines are dropped. */

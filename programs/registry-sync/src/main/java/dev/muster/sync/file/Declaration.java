@@ -67,8 +67,8 @@ record Declaration(PackedInstance declared, boolean namesWeight) implements Decl
     }
 
     /**
-     * Whether the addresses have changed, other than by only adding or only removing some. That alone is no reason to
-     * take an instance out of service.
+     * Whether some address was removed and another one added. Only adding or only removing addresses does not count,
+     * because that is no reason to take an instance out of service.
      */
     private static boolean hasMoved(ServiceInstance listed, ServiceInstance fresh) {
         return !addresses(fresh).containsAll(addresses(listed))

@@ -50,8 +50,9 @@ public final class InstanceFiles {
     /**
      * Creates an empty collection.
      *
-     * @param callersNamespace the namespace that the user has selected. Unless it is the default one, files have to name theirs: an
-     *     owner spans all namespaces, so a file that followed this setting would prune what it has declared in another one
+     * @param callersNamespace the namespace that the user has selected. It never applies to files; unless it is the
+     *     default namespace, each file has to name its own. An owner spans all namespaces, so a file that followed this
+     *     setting would prune the instances that it has declared under another setting
      */
     public InstanceFiles(String callersNamespace) {
         this.callersNamespace = callersNamespace;

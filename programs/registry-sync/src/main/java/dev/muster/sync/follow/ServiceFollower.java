@@ -86,7 +86,10 @@ public final class ServiceFollower {
         this.minPauseMillis = minPauseMillis;
     }
 
-    /** Passes on the newest list of each service that has changed since the last call. The last list of a view is an empty one. */
+    /**
+     * Passes the newest instance list of each service that has changed since the last call to {@code receiver}. A view
+     * is closed automatically only after its empty list has been passed on.
+     */
     public void poll(long nowMillis, BiConsumer<ServiceView, ServiceSnapshot> receiver) {
         for (int left = changed.size(); left > 0; left--) {
             Followed service = changed.remove();
@@ -137,7 +140,10 @@ public final class ServiceFollower {
         }
     }
 
-    /** Closes a view without a last list. A later listing may open another one. */
+    /**
+     * Stops following a service at once, without first passing on an empty list. A later listing may open a new view of
+     * it.
+     */
     public void forget(ServiceName name) {
         Followed service = followed.remove(name);
         if (service != null) {

@@ -15,12 +15,18 @@ public interface KubernetesApi {
     /** After this time the server should end a watch. */
     int WATCH_SECONDS = 30;
 
-    /** Passes on all slices with the labels of the site, and returns their version. After a failure they are incomplete. */
+    /**
+     * Passes all EndpointSlices with the labels that the site selects to {@code receiver}, and returns the resource
+     * version of the list. If the call fails, the slices passed on so far are incomplete.
+     */
     CompletableFuture<String> list(String namespace, Consumer<Slice> receiver);
 
     /** Passes on the slices that change or are {@linkplain Slice#deleted deleted} after a version, and returns the version for the next watch. */
     CompletableFuture<String> watch(String namespace, String version, Runnable accepted, Consumer<Slice> receiver);
 
-    /** Returns whether there is any slice, whatever its labels. The server cannot answer this without its store. */
+    /**
+     * Returns whether there is any EndpointSlice, whatever its labels. This serves as a health probe, because the API
+     * server cannot answer it without reading its store (etcd).
+     */
     CompletableFuture<Boolean> probe(String namespace);
 }

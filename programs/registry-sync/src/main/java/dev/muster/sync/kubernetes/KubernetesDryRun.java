@@ -33,7 +33,10 @@ public final class KubernetesDryRun {
     private final Consumer<String> warnings;
     private final Map<ServiceName, List<ServiceInstance>> withRule = new TreeMap<>();
 
-    /** Creates a survey. The timeout applies to all calls except the full list, which has the same timeout as in a mirror. */
+    /**
+     * Creates a dry run. The timeout applies to all calls except the full list, which has the same timeout as in a
+     * mirror.
+     */
     public KubernetesDryRun(Site site, KubernetesApi api, Duration timeout, Consumer<String> warnings) {
         this.site = site;
         this.settings = site.kubernetes().orElseThrow();

@@ -220,7 +220,7 @@ final class NamespaceFollower {
         return confirmedAt;
     }
 
-    /** Returns the last failure since the last confirmation. */
+    /** Returns the last failure since the pods were last confirmed to be current. */
     Optional<SiteFailure> failure() {
         return failure;
     }

@@ -26,8 +26,9 @@ import java.util.stream.Stream;
  * that polls; never blocks.
  *
  * <p>While the API server or its etcd is unavailable, the pods stay served as last seen, even if a mirror restarts or
- * takes over. Of a Service with more than 16 ports, 16 are copied. Slices of the type {@code FQDN} are ignored. A name
- * in a failover rule makes the site incomplete only while Kubernetes has that Service.
+ * takes over. Of a Service with more than 16 ports, 16 are copied. Slices of the type {@code FQDN} are ignored. A
+ * Service that a failover rule names and that has no ready pod is reported as a problem of the site only while that
+ * Service exists in Kubernetes.
  */
 public final class Pods {
     private final Map<String, NamespaceFollower> followers = new LinkedHashMap<>();
@@ -106,7 +107,7 @@ public final class Pods {
         return follower(service).map(NamespaceFollower::confirmedAt).orElse(OptionalLong.empty());
     }
 
-    /** Returns the last confirmation of any namespace. */
+    /** Returns the last time at which the pods of any namespace were known to be current. */
     public OptionalLong lastContact() {
         return followers.values().stream()
                 .flatMapToLong(follower -> follower.confirmedAt().stream())

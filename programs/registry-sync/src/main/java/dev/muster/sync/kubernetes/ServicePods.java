@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * The instances of one Service. Immutable.
  *
  * @param instances ordered by id, which can be longer than the registry permits
- * @param omission the first thing that is left out
+ * @param omission a message about the first pods or ports that cannot be copied; empty if all can
  */
 record ServicePods(List<ServiceInstance> instances, Optional<String> omission) {
     static final ServicePods NONE = new ServicePods(List.of(), Optional.empty());
@@ -102,7 +102,7 @@ record ServicePods(List<ServiceInstance> instances, Optional<String> omission) {
         return byId.values();
     }
 
-    /** Returns the first port of each name that has a number. */
+    /** Returns the ports that have a valid number; of several with the same name, only the first. */
     private static List<Slice.Port> usable(Stream<Slice.Port> ports) {
         Map<String, Slice.Port> byName = new LinkedHashMap<>();
         ports.filter(port -> port.number() > 0 && port.number() <= Limits.MAX_PORT)

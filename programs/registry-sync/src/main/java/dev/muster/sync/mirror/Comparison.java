@@ -20,7 +20,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a mirror has to write to one local service. An instance that cannot be written is left out, and does not stop the others. Immutable.
+ * The changes that a mirror has to write so that one local service has the wanted instances. An instance that cannot be
+ * written is left out, and does not stop the others. Immutable.
  *
  * @param changes additions before removals
  * @param omissions a line for each instance that is left out

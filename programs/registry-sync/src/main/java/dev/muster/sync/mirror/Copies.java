@@ -21,7 +21,10 @@ import java.util.TreeMap;
 
 /** Turns instances of another site into local ones. Stateless. */
 final class Copies {
-    /** The owner of the reports. Copies have a separate owner for each site. */
+    /**
+     * The owner in the metadata of the instances with which the mirror reports its state. Copies have a separate owner
+     * for each site.
+     */
     private static final String REPORTER = "mirror";
 
     /**
@@ -47,7 +50,10 @@ final class Copies {
         return ownedBy(site, original.namespace(service.namespace()));
     }
 
-    /** Returns the instance as the mirror writes it for this site: the owner is its only reserved entry. */
+    /**
+     * Returns the instance as the mirror writes it for this site: all reserved metadata entries are removed, and the
+     * site's owner is set.
+     */
     static ServiceInstance ownedBy(Site site, ServiceInstance instance) {
         Map<String, String> metadata = new TreeMap<>(instance.metadata());
         metadata.keySet().removeIf(Reserved::isMetadataKey);
@@ -64,7 +70,10 @@ final class Copies {
                 .status(instance.status() == InstanceStatus.UP ? InstanceStatus.DRAINING : instance.status());
     }
 
-    /** Returns a copy as an instance of the local service that fails over. */
+    /**
+     * Returns the copy with the key that it has in a local service during a failover. Its id there begins with the name
+     * of its site.
+     */
     static ServiceInstance inService(ServiceName service, String site, ServiceInstance copy) {
         return withKey(copy, InstanceKey.of(service.namespace(), service.service(), id(site + "." + copy.id())));
     }
@@ -119,7 +128,11 @@ final class Copies {
         return isMarked ? written : written.metadata(Owner.METADATA_KEY, UNKNOWN_SITE);
     }
 
-    /** Whether the instance is a copy. It must have passed {@link MirrorLeases#mark}, as all of {@link FollowedCluster#known} have. */
+    /**
+     * Whether the instance is a copy, according to the owner in its metadata. An update can delete that entry, so the
+     * instance must have passed {@link MirrorLeases#mark}, which restores it. All instances from
+     * {@link FollowedCluster#known} have.
+     */
     static boolean isCopy(ServiceInstance instance) {
         return Mirrors.origin(instance.metadata()).isPresent();
     }

@@ -34,7 +34,7 @@ final class Failovers {
     private final FollowedCluster local;
     private final MirrorLog log;
 
-    /** The services that are listed with copies. */
+    /** The running failovers: the local services that currently list copies from other sites. */
     private final Map<ServiceName, FailoverReport> running = new TreeMap<>();
 
     /** The end time of the failover for each service whose own instances suffice again. */
@@ -63,7 +63,10 @@ final class Failovers {
         return true;
     }
 
-    /** Finds the failovers of a predecessor whose rule is no longer in the file, so that they end. */
+    /**
+     * Follows the services for which a previous mirror has reported a failover, but for which this mirror's
+     * configuration file has no rule, so that their copies are removed.
+     */
     void followReported() {
         for (FailoverReport report : reported()) {
             String[] name = report.service().split("/", -1);

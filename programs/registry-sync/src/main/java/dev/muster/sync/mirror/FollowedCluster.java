@@ -28,8 +28,8 @@ final class FollowedCluster {
     static final long NEVER = Long.MIN_VALUE / 2;
 
     /**
-     * The minimum pause between listings. It is short because only listings show held instances, so a failover may have
-     * to wait for one.
+     * The minimum pause between listings of all services. It is short because a failover may have to wait for a
+     * listing: only listings show the instances whose expired lease the expiry budget holds.
      */
     private static final long LISTING_PAUSE_MILLIS = 1_000;
 
@@ -111,7 +111,7 @@ final class FollowedCluster {
         return follower;
     }
 
-    /** Returns the followed services, without that of the leases. */
+    /** Returns the followed services, except the internal service that records the leases of mirrors. */
     Stream<ServiceName> services() {
         return follower.services().stream().filter(service -> !service.equals(MirrorLeases.SERVICE));
     }
@@ -161,8 +161,9 @@ final class FollowedCluster {
     }
 
     /**
-     * Selects the instances of a service that take requests, or their copies. Instances with a held lease or a waiting
-     * check result do not count.
+     * Selects from {@code instances}, which are instances of this service or copies of them, those that take requests.
+     * An instance does not count if its lease has expired and is only held by the expiry budget, or if its check has
+     * failed and a checker delays the status change.
      */
     List<ServiceInstance> takingRequests(ServiceName service, List<ServiceInstance> instances) {
         Set<String> doubtful = new HashSet<>(held.of(service));

@@ -118,8 +118,9 @@ final class KubernetesOrigin implements Origin {
     }
 
     /**
-     * Reports the Services that the file names exactly and that have no ready pod. One that only a pattern selects may
-     * scale to zero. A rule can be meant for another site, so it counts only if the Service exists.
+     * Returns a message about the Services without a ready pod, among those that the configuration file names without a
+     * wildcard. A Service that only a pattern selects is not reported, because it may scale to zero. A name in a
+     * failover rule counts only if the Service exists, because the rule can be meant for another site.
      */
     private Optional<String> namedWithoutReadyPod() {
         Stream<ServiceName> ofRules = sites.failover().stream()

@@ -32,12 +32,12 @@ import java.util.function.Supplier;
  * unreachable site is down, which the top line of the console does not count as a service in trouble. An idle mirror
  * creates no revisions.
  *
- * <p>The file of the active mirror decides, also which site is nearest: the mirror measures no latency. A mirror that
- * stands by warns if its file lacks a site or a rule, and logs each affected service when it takes over. The copies in
- * the namespaces of a deleted site expire within {@code stale} plus 65 s. The dry run and the mirror warn if a
- * namespace for copies has local instances, or a failover rule, which would never apply. The dry run also warns of
- * endpoints that do not answer and of patterns that match nothing, and refuses a file in which two site names lead to
- * the same cluster.
+ * <p>Only the configuration file of the active mirror applies. That file also determines which site is nearest: the
+ * mirror measures no latency. A mirror that stands by warns if its file lacks a site or a rule, and logs each affected
+ * service when it takes over. The copies in the namespaces of a deleted site expire within {@code stale} plus 65 s. The
+ * dry run and the mirror warn if a namespace for copies has local instances, or a failover rule, which would never
+ * apply. The dry run also warns of endpoints that do not answer and of patterns that match nothing, and refuses a file
+ * in which two site names lead to the same cluster.
  */
 public final class Mirror {
     public static final long TICK_MILLIS = 50;

@@ -46,17 +46,20 @@ final class MirrorLeadership {
     }
 
     /**
-     * Asks for the lock only if this process could use it.
+     * Acquires the lock, or notices that it is lost. Asks for the lock only once this process knows its own lease and
+     * all local copies.
      *
      * @param isInformed whether the mirror knows all local copies
-     * @return whether a term has begun or the lease has changed, so that all services have to be compared
+     * @return whether this mirror has just acquired the lock or its lease has changed, so that all services have to be
+     *     compared
      * @throws MusterException if the local registry refuses this mirror permanently
      */
     boolean poll(long now, boolean isInformed) {
         if (registration.state().isFinal()) {
             throw registration.problem().orElseThrow();
         }
-        // Fail if these lists are denied: this process would otherwise keep the lock, and could not even report that.
+        // Fail if this mirror may not read these services: it would otherwise keep the lock without working, and could
+        // not even report that.
         Optional<MusterException> denial = Stream.of(MirrorLeases.SERVICE, SiteReporter.REPORTS, Failovers.REPORTS)
                 .flatMap(service -> local.problem(service).stream())
                 .filter(CallFailures::isDenial)

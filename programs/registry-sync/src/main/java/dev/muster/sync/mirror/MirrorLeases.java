@@ -12,11 +12,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Recognizes what the mirrors of one cluster have written by its lease, because any update of the metadata can delete the owner. Not
- * thread-safe.
+ * Recognizes the instances that the mirrors of one cluster have written. It identifies them by their lease, because any
+ * update of the metadata can delete their owner entry. Not thread-safe.
  *
- * <p>Only {@link #SERVICE} proves that a lease is a mirror's. The owner of an instance does not: if someone gave it to one instance of a
- * program by mistake, the mirror would remove all the others.
+ * <p>Only {@link #SERVICE} proves that a lease is a mirror's. The owner of an instance does not: if someone gave a
+ * mirror's owner to one instance of a program by mistake, the mirror would remove all other instances with the same
+ * lease.
  *
  * <p>Each lease of a mirror has a marker instance in that service until the lease expires. A mirror that takes over,
  * and the mirrors of other sites, read these markers.

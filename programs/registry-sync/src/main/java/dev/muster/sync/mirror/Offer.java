@@ -9,14 +9,16 @@ import java.util.List;
  * What another site can contribute to a local service. Immutable.
  *
  * @param site the name of the site
- * @param hasContact whether the instances are current, or count as that
+ * @param hasContact whether the mirror has contact with the site, or can assume that the instances still serve without
+ *     it
  * @param instances those that take requests, with their keys in the local service
  */
 record Offer(String site, boolean hasContact, List<ServiceInstance> instances) {
 
     /**
-     * Takes whole sites in their order until enough instances take requests. A site without contact is probably out of reach for
-     * callers too, so it is taken only if nothing else serves.
+     * Chooses the copies for a local service that has only {@code own} serving instances and needs {@code below}. Adds
+     * all instances of one site after the other, nearest first, until there are enough. A site without contact is
+     * probably unreachable for callers too, so it is used only if nothing else serves.
      */
     static List<ServiceInstance> choose(List<Offer> nearestFirst, int own, int below) {
         List<ServiceInstance> chosen = fill(nearestFirst, true, below - own);

@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * What a mirror knows of another site, which is a Muster or a Kubernetes cluster. Services have their names at that
- * site. Not thread-safe.
+ * Gives a mirror the services and instances of another site, which is a Muster or a Kubernetes cluster. All service
+ * names are the ones used at that site, not those of the local copies. Not thread-safe.
  */
 interface Origin {
     /** Reports each changed service to {@code changed}. */
@@ -26,7 +26,10 @@ interface Origin {
 
     default void forget(ServiceName service) {}
 
-    /** Returns the last list. An empty list proves nothing without {@link #confirmedAt}. */
+    /**
+     * Returns the instances of a service as they were last received. An empty result means that the service is empty
+     * only if {@link #confirmedAt} is recent.
+     */
     List<ServiceInstance> known(ServiceName service);
 
     /** Whether the last listing of the site's services contained this one. */
@@ -35,7 +38,10 @@ interface Origin {
     /** Returns when the list was last known to be current, or {@link FollowedCluster#NEVER}. */
     long confirmedAt(ServiceName service, long now);
 
-    /** Returns the time of the last contact that counts even without a confirmed list of a service, or {@link FollowedCluster#NEVER}. */
+    /**
+     * Returns the last time at which the site is known to have answered, apart from the confirmations of single
+     * services, or {@link FollowedCluster#NEVER}.
+     */
     long answeredAt();
 
     /** Whether an instance that is missing from the confirmed list may be treated as removed. */

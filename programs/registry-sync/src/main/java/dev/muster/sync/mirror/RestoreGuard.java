@@ -14,7 +14,10 @@ final class RestoreGuard {
     private String newest = "";
     private long newestSince;
 
-    /** Adopts the epoch that the previous mirror has trusted. The argument is empty if it knew none. */
+    /**
+     * Adopts the site's epoch for which the previous mirror allowed removals, so that a restore is also detected across
+     * a takeover. Does nothing if {@code epoch} is empty.
+     */
     void inherit(String epoch) {
         if (!epoch.isEmpty()) {
             trusted = epoch;

@@ -167,7 +167,10 @@ final class ServiceWriter {
         resting.put(service, later -> later >= now + REFUSED_RETRY_MILLIS);
     }
 
-    /** Whether the view has reached a write, or never will. */
+    /**
+     * Whether the local view of the service includes the write at this position, or never will because the view is gone
+     * or has another epoch.
+     */
     private boolean shows(ServiceName service, Position written) {
         return local.list(service)
                         .filter(list -> list.position().sameEpoch(written))

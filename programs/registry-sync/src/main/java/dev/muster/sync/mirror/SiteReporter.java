@@ -56,7 +56,10 @@ final class SiteReporter {
         local.follower().pin(REPORTS);
     }
 
-    /** Passes the report of the active mirror to the source. */
+    /**
+     * Passes the active mirror's report about this site to the {@link Source}, so that this standby mirror can continue
+     * from it after a takeover.
+     */
     void standBy(long now) {
         listed().ifPresent(report -> source.inherit(report, now));
     }
@@ -104,8 +107,8 @@ final class SiteReporter {
         if (listing.isEmpty()) {
             log.clear(subject, "the problem has ended");
         } else if (now - contactSince >= Source.CONTACT_MILLIS) {
-            // An earlier failure may belong to the outage. The report omits the reason, which changes with each
-            // attempt.
+            // A listing failure is reported only after the contact has lasted for a while, because an earlier failure
+            // may still stem from the outage. Only the log has the reason, which changes with each attempt.
             log.warn(subject, NOT_LISTED + ": " + listing.get().text(), now);
             return NOT_LISTED;
         }

@@ -20,13 +20,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides which copies of one other site should be listed. Services have the names that they have there. Not
- * thread-safe.
+ * Decides which instances of one other site the local registry should list as copies. All service names are the ones
+ * used at that site. Not thread-safe.
  *
- * <p>An error is never treated as an empty list. A site with a service that may not be read is incomplete until the
- * copies of that service are removed. A mirror that starts while a site is unreachable counts {@code stale} from its
- * own start. While the site is unreachable, the mirror repairs only the owner and the other {@code muster.*} entries of
- * a changed copy.
+ * <p>An error is never treated as an empty list. If the mirror may not read a service, the site is reported as
+ * incompletely copied until the copies of that service are removed. A mirror that starts while a site is unreachable
+ * counts {@code stale} from its own start. While the site is unreachable, the mirror repairs only the owner and the
+ * other {@code muster.*} entries of a changed copy.
  */
 final class Source {
     /** The age of a list at which the site counts as out of contact. A client needs up to 12 s to leave a node that hangs. */
@@ -47,7 +47,7 @@ final class Source {
     }
 
     private static final class Tracked {
-        /** The last confirmation of a list, or else when the service was found. */
+        /** When the site last confirmed the service's instance list, or else when the service was first seen. */
         long since;
 
         /** The phases in which copies may have been written since the last sweep. */
@@ -173,7 +173,10 @@ final class Source {
         return now - keptSince < staleMillis ? Phase.KEPT : Phase.DROPPED;
     }
 
-    /** Returns the copies that a service should have. Without contact these are the listed ones, which may be newer than the last list. */
+    /**
+     * Returns the copies that a service should have. Without contact, these are the copies that the local registry
+     * already lists, which may be newer than the last list that this process has received from the site.
+     */
     List<ServiceInstance> wanted(ServiceName service, long now) {
         return switch (phase(service, now)) {
             case CURRENT, RESTORED -> following(service);
@@ -205,7 +208,7 @@ final class Source {
         return new Offer(site.name(), phase(service, now) != Phase.KEPT || remote.servesWithoutContact(), usable);
     }
 
-    /** Says why a local service that lacks instances has lost those of this site. */
+    /** Returns why a local service that still has too few instances has lost its failover copies from this site. */
     String whyWithdrawn(ServiceName service, long now) {
         long confirmed = services.containsKey(service) ? remote.confirmedAt(service, now) : lastContact;
         if (now - confirmed >= CONTACT_MILLIS) {

@@ -7,7 +7,7 @@
  * the one with the lock writes ({@code MirrorLeadership}). It runs on one thread with a tick of 50 ms, and in the simulation.
  *
  * <ol>
- *   <li>A new list, or the passing of a time, marks a local service.
+ *   <li>A new instance list or an expired timer marks a local service for comparison.
  *   <li>{@code sync.mirror.Source#wanted} says which copies it should have: by the list of the site, or without contact
  *       those that are listed. For a service with a rule, {@code sync.mirror.Failovers#wanted} and {@code Offer#choose}
  *       select among them.
@@ -15,9 +15,9 @@
  *       waits until its view shows that, and compares again.
  * </ol>
  *
- * <p>Copies have the lease of the mirror's session, whose ttl is {@code stale}. Another lease is a difference, so a
- * successor registers each copy again with its incarnation. The lock fences nothing: a late write of a predecessor is
- * one more difference.
+ * <p>Copies have the lease of the mirror's session, whose ttl is {@code stale}. A copy with another lease counts as
+ * different, so a mirror that takes over registers each copy again, keeping its incarnation. The lock is not used for
+ * fencing: a late write of the previous mirror is just another difference, which the next comparison corrects.
  *
  * <p>An {@code Origin} hides the kind of a site. For Kubernetes, {@code NamespaceFollower} lists and watches, and
  * {@code ServicePods} turns slices into instances.

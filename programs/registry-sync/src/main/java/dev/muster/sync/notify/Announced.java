@@ -10,7 +10,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * What people have been told. Notifiers share it as JSON, so it refers to problems and causes by short digests. Immutable.
+ * The record of the problems that notifiers have announced. Notifiers share it as JSON of limited size, so it refers to
+ * problems and causes by short digests. Immutable.
  *
  * @param open the incidents whose start was announced, and whose end was not
  * @param ended when the last incident of a cause has ended, in epoch milliseconds, if that is recent
@@ -47,7 +48,10 @@ record Announced(List<Incident> open, Map<String, Long> ended) {
         ended = Map.copyOf(ended);
     }
 
-    /** Parses a note. A malformed one counts as empty, so the open problems are announced again. */
+    /**
+     * Parses the JSON that notifiers share. Malformed JSON counts as an empty record, so the open problems are
+     * announced again.
+     */
     static Announced parse(String json) {
         try {
             Announced parsed = JSON.fromJson(json, Announced.class);

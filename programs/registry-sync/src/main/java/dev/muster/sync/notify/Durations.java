@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Measures for how long each problem has been listed with its severity. The times of a problem that returns soon add up, so one that
- * comes and goes is announced, too. It ignores the start that the list has, which comes from the clocks of other hosts. Not thread-safe.
+ * Measures for how long each problem has been listed with its severity. If a problem returns soon after it has
+ * disappeared, its durations add up, so that an intermittent problem is announced too. The start time in the list of
+ * problems is ignored, because it comes from the clocks of other hosts. Not thread-safe.
  */
 final class Durations {
     private record Key(String id, Severity severity) {}
@@ -23,7 +24,9 @@ final class Durations {
     private final Map<Key, Seen> seen = new HashMap<>();
     private Instant lastObservation = Instant.MIN;
 
-    /** A problem that is absent for {@code maxGap} begins anew. */
+    /**
+     * Creates an empty tracker. The duration of a problem is reset once the problem has been absent for {@code maxGap}.
+     */
     Durations(Duration maxGap) {
         this.maxGap = maxGap;
     }
@@ -36,7 +39,10 @@ final class Durations {
         lastObservation = now;
     }
 
-    /** Adds the time since the last observation if that has had the problem, too. A pause of this process counts only in part. */
+    /**
+     * Adds the time since the last observation to a problem's duration, if the problem was present then too. At most
+     * {@code maxGap} is added, so that a pause of this process counts only in part.
+     */
     private Seen extend(Seen known, Instant now) {
         Duration step = known.last().equals(lastObservation) ? Duration.between(known.last(), now) : Duration.ZERO;
         return new Seen(known.first(), now, known.total().plus(step.compareTo(maxGap) > 0 ? maxGap : step));

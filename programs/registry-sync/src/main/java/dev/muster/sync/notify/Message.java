@@ -43,7 +43,10 @@ public record Message(String title, List<String> lines) {
                 "Muster: a test message", List.of("The notifier " + notifier + " will report problems here."));
     }
 
-    /** {@code starts} has the new problems of each cause, the worst first, and {@code ends} one line for each incident. */
+    /**
+     * Builds a message about problems that have started or ended. {@code starts} has a group of new problems for each
+     * cause, the worst first. {@code ends} has one line for each incident that has ended.
+     */
     static Message of(List<List<Problem>> starts, List<String> ends) {
         List<String> lines = new ArrayList<>();
         for (List<Problem> group : starts) {
@@ -78,8 +81,9 @@ public record Message(String title, List<String> lines) {
     }
 
     /**
-     * Returns the message for Slack and Mattermost. The lines are in a code block, in which neither formats anything. Slack reads its
-     * mentions and links even there, and Mattermost shows HTML entities literally, so the special characters become similar ones.
+     * Returns the message for Slack and Mattermost. The lines are in a code block, in which neither formats anything.
+     * Slack interprets mentions and links even there, and escaping is no option because Mattermost shows HTML entities
+     * literally. So the special characters are replaced with look-alikes.
      */
     String markup() {
         return lines.stream()

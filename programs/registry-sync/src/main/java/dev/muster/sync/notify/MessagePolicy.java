@@ -18,7 +18,10 @@ import java.util.stream.Collectors;
 
 /** Decides from successive lists of problems which starts and ends to announce. No I/O; not thread-safe. */
 final class MessagePolicy {
-    /** How long a critical problem has to last. A restart of a node or of a keeper is shorter. */
+    /**
+     * How long a critical problem has to last before it is announced. This is longer than the restart of a node or a
+     * keeper.
+     */
     static final Duration CRITICAL_WAIT = Duration.ofSeconds(45);
 
     static final Duration WARNING_WAIT = Duration.ofMinutes(10);
@@ -26,16 +29,28 @@ final class MessagePolicy {
     /** How long a problem has to be absent before it has ended. */
     static final Duration END_WAIT = Duration.ofSeconds(30);
 
-    /** The same for a cause that has returned within this time after its end. */
+    /**
+     * How long a recurring problem has to be absent before it counts as ended. A problem is recurring if its cause has
+     * returned within this same time after the end of its last incident.
+     */
     static final Duration REPEATED_END_WAIT = Duration.ofMinutes(15);
 
-    /** How much longer a notifier waits if another one has written the last note. */
+    /**
+     * How much longer a notifier waits before it sends a message if another notifier was the last to write the shared
+     * record of announcements. That notifier sends first.
+     */
     static final Duration TAKEOVER_WAIT = Duration.ofSeconds(25);
 
-    /** For how long after a message further problems with the same cause are part of it. */
+    /**
+     * For how long after a message further problems with the same cause count as covered by it, and get no message of
+     * their own.
+     */
     static final Duration JOIN_TIME = Duration.ofMinutes(2);
 
-    /** These bounds keep the shared note below its size limit. Further causes share one incident. */
+    /**
+     * These two bounds keep the shared record of announcements below its size limit. All causes beyond the first bound
+     * share one incident.
+     */
     private static final int MAX_INCIDENTS = 100;
 
     private static final int MAX_PROBLEMS_PER_INCIDENT = 50;
@@ -57,16 +72,17 @@ final class MessagePolicy {
     private final Map<Topic, Instant> quietSince = new HashMap<>();
 
     /**
-     * Takes the next list.
+     * Processes the next list of open problems, and decides whether to send a message.
      *
      * @param isComplete false if the registry has not answered, or has omitted problems; then no incident ends
-     * @param isAuthor whether this notifier has written the last note
+     * @param isAuthor whether this notifier was the last to write the shared record of announcements
      */
     Decision step(Announced before, List<Problem> problems, boolean isComplete, boolean isAuthor, Instant now) {
         List<Problem> serious = problems.stream()
                 .filter(problem -> problem.severity() != Severity.NOTE)
                 .toList();
-        // A warning that accompanies an announced outage has to outlast it.
+        // The duration of a warning is not counted while a critical incident with the same cause is open, so the
+        // warning is announced only if it outlasts that incident.
         durations.observe(
                 serious.stream()
                         .filter(problem -> !isSideEffect(problem, before))

@@ -19,7 +19,10 @@ public final class Notifier {
     /** The time between two calls of {@link #poll}. */
     public static final Duration INTERVAL = Duration.ofSeconds(5);
 
-    /** The cause that the nodes give to their own problems, so that an outage continues the message about a lost node. */
+    /**
+     * The cause that nodes give to their own problems. The notifier uses it for an unreadable registry too, so that an
+     * outage belongs to the same incident as the loss of a node before it.
+     */
     private static final String REGISTRY = "registry";
 
     private final HealthAdmin registry;
@@ -29,10 +32,13 @@ public final class Notifier {
     private final MessagePolicy policy = new MessagePolicy();
     private final Outbox outbox;
 
-    /** The newest note of any notifier. */
+    /** The newest known note. A note is the record of announced problems that the notifiers share through the nodes. */
     private Note shared = Note.NONE;
 
-    /** The content of that note, with the changes whose messages are still in the outbox. */
+    /**
+     * The announced problems: the content of the newest shared note, plus the changes whose messages are still in the
+     * outbox.
+     */
     private Announced announced = Announced.NOTHING;
 
     private @Nullable Instant unreadableSince;
@@ -58,14 +64,18 @@ public final class Notifier {
         announced = decision.announced();
         decision.message().ifPresent(outbox::add);
         outbox.deliverNext();
-        // The note tells only what was delivered, so that another notifier takes over from one that cannot deliver.
+        // The shared note is updated only when all messages are delivered, so that another notifier takes over from one
+        // that cannot deliver.
         if (outbox.isEmpty() && (shared.author().isEmpty() || !announced.equals(Announced.parse(shared.content())))) {
             shared = new Note(shared.version() + 1, name, announced.toJson());
             exchangeNotes();
         }
     }
 
-    /** Returns the list. A linearizable read also proves that the cluster has a majority, so its failure is a problem. */
+    /**
+     * Reads the open problems. The read is linearizable, so it also proves that the cluster has a majority. If it
+     * fails, that failure is returned as the only problem.
+     */
     private Problems read() {
         try {
             Problems problems = registry.problems(Consistency.LINEARIZABLE);
@@ -110,14 +120,18 @@ public final class Notifier {
         return new Problems(List.of(problem), 1, 0, false);
     }
 
-    /** Sends the newest known note to the nodes, and adopts a newer one. Without any node, each notifier sends its own messages. */
+    /**
+     * Sends the newest known record of announcements to the nodes, and adopts a newer one if they have it. While no
+     * node is reachable, the notifiers cannot coordinate, and each sends its own messages.
+     */
     private void exchangeNotes() {
         try {
             Note newest = registry.share(shared, name, outbox.isFailing());
             isShareRefused = false;
             if (newest.isNewerThan(shared)) {
                 Announced theirs = Announced.parse(newest.content());
-                // A note with the same content has only changed the author, and covers no message in the outbox.
+                // The outbox is cleared only if the content differs. A newer note with the same content has only
+                // another author, so nobody has sent the queued messages.
                 if (!theirs.equals(Announced.parse(shared.content()))) {
                     announced = theirs;
                     outbox.clear();

@@ -16,7 +16,10 @@ import java.util.stream.Stream;
  * IPv6 address counts as IPv4.
  */
 public final class AllowList {
-    /** Loopback, link-local, and the ranges that gateways translate to IPv4. Only a rule inside one of them allows its addresses. */
+    /**
+     * The ranges that need an explicit rule: loopback, link-local, and those that gateways translate to IPv4. An
+     * address in one of them is allowed only by a rule whose network lies entirely inside that range.
+     */
     private static final List<Subnet> GUARDED =
             subnets("127.0.0.0/8", "169.254.0.0/16", "::1", "fe80::/10", "::/96", "64:ff9b::/32", "2002::/16");
 

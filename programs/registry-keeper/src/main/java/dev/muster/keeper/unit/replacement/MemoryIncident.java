@@ -13,22 +13,23 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A memory error as the reason of a replacement, with the incidents that report it. Immutable. Part of the unit's file.
+ * The memory error that has caused a process replacement. Creates the incidents that report the start and the outcome
+ * of that replacement. Stored in the unit's state file. Immutable.
  *
- * <p>A cache that fills quickly looks like a leak. So a successor of the same size starts at once, but gets the calls
- * only when live data has reached 88%, or the old process fails. If that does not happen within three minutes, the
- * successor is stopped.
+ * <p>A cache that fills quickly looks like a leak. So a successor with the same heap size starts at once, but gets the
+ * calls only when the live data of the old process has reached 88% of its heap, or the old process fails. If that does
+ * not happen within three minutes, the successor is stopped.
  *
- * @param name the name of the bundle, and the end of the incident's id
- * @param option the size that was too small; the heap for an exceeded limit
- * @param facts for the description of the bundle
+ * @param name the name of the diagnostic bundle, and the end of the incident's id
+ * @param option the JVM memory option whose size was too small; the heap if the process has exceeded its memory limit
+ * @param facts the details of the error, which go into the description of the diagnostic bundle
  */
 public record MemoryIncident(String name, MemoryOption option, Map<String, String> facts) implements ReplacementCause {
     private static final String THROWN_AT = "thrown_at";
     private static final String OUTCOME = "outcome";
     private static final String TENTATIVE = "tentative";
 
-    /** {@code growth} is empty for a replacement at the same size. */
+    /** Creates the incident for a memory error. {@code growth} is empty if the successor gets the same memory size. */
     public static MemoryIncident of(String name, MemoryError error, Optional<MemoryGrowth.Grown> growth) {
         Map<String, String> facts = new TreeMap<>(error.facts());
         growth.ifPresent(next -> {
@@ -42,9 +43,9 @@ public record MemoryIncident(String name, MemoryOption option, Map<String, Strin
     }
 
     /**
-     * Whether the successor stays on standby until further growth shows that the data is not just a cache that fits
-     * into the heap. A cache would fill each process of the same size in the same way, but starting the successor only
-     * then could be too late.
+     * Whether the suspected leak is still unconfirmed, so that the successor stays on standby. The data may be just a
+     * cache that fits into the heap, and switching would not help then, because the cache would fill the successor in
+     * the same way. The successor is started anyway, because starting it only after the confirmation could be too late.
      */
     public boolean isTentative() {
         return facts.containsKey(TENTATIVE);
@@ -55,8 +56,9 @@ public record MemoryIncident(String name, MemoryOption option, Map<String, Strin
     }
 
     /**
-     * Returns the incident updated for a further error. An error that confirms the leak ends the tentative state. After
-     * an early detection, the first heap error that is actually thrown supplies the time and the site.
+     * Returns the incident updated for a further error. An error that confirms the leak ends the tentative state. If
+     * the incident began with an early detection, before any error was thrown, the first heap error that is actually
+     * thrown adds when and where it occurred.
      */
     MemoryIncident followedBy(MemoryError error) {
         if (isTentative() && (error.isExhaustion() || (error.early() && !error.mayLevelOff()))) {

@@ -16,20 +16,22 @@ import org.jspecify.annotations.Nullable;
  * The progress of one replacement, from its announcement to its outcome. {@link UnitProcesses} takes the steps. No I/O;
  * not thread-safe.
  *
- * <p>If the old process hangs or exits, its successor stays. If the registry fails meanwhile, both processes wait for
- * the switch, and callers stay with the old port until the registry returns.
+ * <p>If the old process hangs or exits, its successor keeps running. If the registry becomes unavailable during the
+ * replacement, both processes wait until the registration can be switched to the successor, and callers stay with the
+ * old port until the registry returns.
  */
 public final class Replacement {
     static final int MAX_ATTEMPTS = 3;
     private static final Duration BACKOFF = Duration.ofSeconds(1);
 
     /**
-     * Maximum standby time of a tentative successor. It exceeds the two minutes within which a reported leak would fill
-     * the heap.
+     * How long a successor stays on standby for an unconfirmed leak before it is stopped. This exceeds the two minutes
+     * within which a reported leak would fill the heap.
      */
     static final Duration MAX_STANDBY = Duration.ofMinutes(3);
 
-    // How long writing the bundle may delay the stop of the old process, depending on overlap and on whether it hangs.
+    // How long writing the diagnostic bundle may delay the stop of the old process. The limit depends on whether a
+    // successor runs beside the old process, and on whether the old process hangs.
     private static final Duration BESIDE_SUCCESSOR = Duration.ofMinutes(6);
     private static final Duration HUNG_BESIDE_SUCCESSOR = Duration.ofMinutes(1);
     private static final Duration ALONE = Duration.ofMinutes(1);
@@ -119,7 +121,9 @@ public final class Replacement {
         return overlaps;
     }
 
-    /** Whether the old process keeps the calls for now; see {@link MemoryIncident#isTentative}. */
+    /**
+     * Whether the old process keeps the calls for now, because it is still ready and its suspected leak is unconfirmed.
+     */
     boolean isTentative() {
         return old.phase() == Phase.READY
                 && !old.isStandby()
@@ -150,7 +154,10 @@ public final class Replacement {
         return !isDiagnosing && diagnosis == null && old.isDrained(now);
     }
 
-    /** Keeps the old process alive for its bundle. */
+    /**
+     * Marks the diagnostic bundle as requested, and delays the stop of the old process so that the bundle can be
+     * written.
+     */
     void beginDiagnosis(Instant now) {
         isDiagnosing = true;
         Duration ifHung = overlaps ? HUNG_BESIDE_SUCCESSOR : HUNG_ALONE;

@@ -22,9 +22,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Owns the processes of a unit: the current one, and at most one successor. The successor gets the calls after the
- * switch, and becomes the current process when that ends, for whatever reason. If the successor fails, the old process
- * serves on. A replacement without overlap only retires the current process. No I/O; not thread-safe.
+ * Owns the processes of a unit: the current one, and at most one successor. The successor gets the calls once the
+ * registration is switched to it, and becomes the current process when the old process ends, for whatever reason. If
+ * the successor fails, the old process serves on. A replacement without overlap only retires the current process. No
+ * I/O; not thread-safe.
  */
 public final class UnitProcesses {
     /**
@@ -52,9 +53,10 @@ public final class UnitProcesses {
     private boolean areStartsBlocked;
 
     /**
-     * Continues from the unit's file.
+     * Restores the processes from the unit's state file.
      *
-     * @param sizes the grown sizes for a new process
+     * @param sizes returns the memory sizes for a new process of a manifest, as far as the keeper has raised them after
+     *     memory errors
      * @param target the manifest of the running deployment
      */
     public UnitProcesses(
@@ -97,8 +99,8 @@ public final class UnitProcesses {
     }
 
     /**
-     * Creates a process from its record. A record without details gets this phase, this manifest and the current grown
-     * sizes.
+     * Creates a process from its stored record. If the record has no details, the process gets the given phase and
+     * manifest, and the memory sizes that the keeper has currently raised.
      */
     private UnitProcess restore(ProcessRecord record, Manifest manifest, Phase phase, Instant now) {
         ProcessRecord.Details details = record.details();
@@ -173,9 +175,9 @@ public final class UnitProcesses {
     }
 
     /**
-     * Starts the current process again, with the same log and ports.
+     * Starts a new current process in place of the one that has ended, with the same log and ports.
      *
-     * @param isSuccessor whether it continues the registration of the last one
+     * @param isSuccessor whether the new process continues the registration of the ended one
      */
     public void start(long number, boolean isSuccessor, Instant now) {
         UnitProcess last = current;
@@ -350,8 +352,8 @@ public final class UnitProcesses {
     }
 
     /**
-     * Stops a failed new process. It waits for the registry and the proxies only if the other process serves, because
-     * otherwise the previous manifest has to start soon.
+     * Stops a failed new process. The stop waits until the registry and the proxies have dropped the process only if
+     * the old process serves. Otherwise nothing serves, and a process of the previous manifest has to start soon.
      */
     private static void retireFailed(UnitProcess process, Instant now) {
         if (process.isStandby()) {

@@ -42,14 +42,17 @@ public final class StartConditions {
     }
 
     /**
-     * Sets the check for route files that a deployment waits for. A proxy may be unable to start without them, and a
-     * deployment tries only once.
+     * Sets the test for whether the route files of a manifest exist. A deployment waits for these files before it
+     * starts its process, because a proxy may be unable to start without them, and a deployment tries only one start.
      */
     public void requireRouteFiles(Predicate<Manifest> exist) {
         hasRouteFiles = exist;
     }
 
-    /** Orders the command {@code before} of a start that is due, or evaluates its result. A deployment runs its own command. */
+    /**
+     * If a start is due, requests a run of the manifest's {@code before} command, or evaluates the result of a finished
+     * run. During a deployment it cancels the run instead, because a deployment runs its own {@code before} command.
+     */
     void tick(boolean isDue, Instant now) {
         if (deployments.running().isPresent()) {
             cancelPreparation();
@@ -58,7 +61,10 @@ public final class StartConditions {
         }
     }
 
-    /** Whether the process starts now. {@code isDue} is the answer of the restart policy and of the dependencies. */
+    /**
+     * Whether the process may start now. {@code isDue} tells whether the restart policy and the unit's dependencies
+     * allow a start.
+     */
     boolean areMet(boolean isDue, Instant now) {
         if (processes.areStartsBlocked()) {
             return false;

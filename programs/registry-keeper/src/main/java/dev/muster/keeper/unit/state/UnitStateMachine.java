@@ -37,10 +37,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All decisions about one unit. It receives events and collects actions; {@link #tick} has to follow each event. {@link
- * UnitProcesses} owns the processes, {@link RestartPolicy} says when to start one, and {@link MemoryHealing} and
- * {@link Deployments} when to replace one.
- * The caller supplies time and randomness, so tests can simulate long histories. No I/O; not thread-safe.
+ * Decides when the processes of one unit start, stop and are replaced. It receives events and collects actions;
+ * {@link #tick} has to follow each event. {@link UnitProcesses} owns the processes, {@link RestartPolicy} says when to
+ * start one, and {@link MemoryHealing} and {@link Deployments} when to replace one. The caller supplies time and
+ * randomness, so tests can simulate long histories. No I/O; not thread-safe.
  */
 public final class UnitStateMachine {
     /**
@@ -49,8 +49,8 @@ public final class UnitStateMachine {
     private static final Exit DATA_REFUSED = new Exit(Exit.Cause.EXIT, 77);
 
     /**
-     * Time in which a wrongly sized process is still restarted. A program without a probe is ready before its JVM is
-     * observed.
+     * For how long after becoming ready a process with the wrong memory size is still restarted. This is needed because
+     * a program without a readiness probe counts as ready before the keeper has seen the options of its JVM.
      */
     private static final Duration FIRST_MOMENTS = Duration.ofSeconds(10);
 
@@ -68,7 +68,9 @@ public final class UnitStateMachine {
     private final StartConditions conditions;
     private final boolean hasSecondId;
 
-    /** Processes with a lower start number are adopted. */
+    /**
+     * The first start number that this keeper assigns. A process with a lower one was adopted from a previous keeper.
+     */
     private final long firstOwnStart;
 
     private long recycles;
@@ -82,8 +84,8 @@ public final class UnitStateMachine {
     private boolean hasRun;
 
     /**
-     * A starting process whose grown size proved wrong, for instance after the operator changed the size. Its restart
-     * is not a failure.
+     * A starting process that is restarted because its automatically raised memory size proved wrong, for instance
+     * after the operator changed the configured size. This restart does not count as a failure.
      */
     private @Nullable UnitProcess missized;
 
@@ -124,7 +126,10 @@ public final class UnitStateMachine {
         return due;
     }
 
-    /** The state to store before the pending actions are executed, with the incidents among them. */
+    /**
+     * Returns the state to store before the pending actions are executed. {@code incidents} are those that these
+     * actions will record.
+     */
     public UnitFile.Content toContent(List<Incident> incidents) {
         List<UnitProcess> all = processes.all();
         UnitProcess first = all.get(0);
@@ -148,7 +153,7 @@ public final class UnitStateMachine {
                         processes.nextStart() - 1));
     }
 
-    /** The state for operators. */
+    /** Returns the unit's state as it is shown to operators. */
     public UnitRecord summary() {
         return toRecord(serving() == missized ? Phase.STARTING : serving().phase());
     }
@@ -174,12 +179,15 @@ public final class UnitStateMachine {
         return firstOwnStart;
     }
 
-    /** See {@link UnitProcesses#serving}. */
+    /**
+     * Returns the process that the unit's registration describes: during a replacement the old process until the
+     * switch, and then the successor.
+     */
     public UnitProcess serving() {
         return processes.serving();
     }
 
-    /** See {@link UnitProcesses#all}. */
+    /** Returns the serving process, followed by the other process if there are two. */
     public List<UnitProcess> processes() {
         return processes.all();
     }
@@ -203,7 +211,10 @@ public final class UnitStateMachine {
                 : serving().manifest();
     }
 
-    /** See {@link UnitFile.Content#hasSecondId}. */
+    /**
+     * Whether the instance id has the suffix {@code .2}, which keepers up to release 0.5.0 assigned during
+     * replacements.
+     */
     public boolean hasSecondId() {
         return hasSecondId;
     }
@@ -222,7 +233,7 @@ public final class UnitStateMachine {
         return UnitState.of(shouldRun(), processes, restarts);
     }
 
-    /** The grown sizes for the next start. */
+    /** The memory sizes that the keeper has raised after memory errors, and that the next process gets. */
     public Map<MemoryOption, Long> grownSizes() {
         return memory.grown().sizes();
     }
@@ -236,7 +247,7 @@ public final class UnitStateMachine {
         return recycles;
     }
 
-    /** The number of the start whose process serves when all decisions are carried out. */
+    /** The start number of the process that will serve once all pending stops and starts have been carried out. */
     public long wantedStart() {
         return processes.all().stream()
                 .filter(process -> process.isActive() || process == missized)
@@ -251,8 +262,8 @@ public final class UnitStateMachine {
     /**
      * Takes all steps that are due.
      *
-     * @param mayStart whether all units that this one depends on are ready. It only affects the first start under a
-     *     keeper, because no unit runs after a reboot
+     * @param mayStart whether all units that this one depends on are ready. It only affects the unit's first start
+     *     under this keeper: the start order matters after a reboot, when no unit runs
      */
     public void tick(boolean mayStart, Instant now) {
         boolean paused = now.isBefore(pausedUntil);
@@ -429,8 +440,8 @@ public final class UnitStateMachine {
     }
 
     /**
-     * Restarts a process that has the wrong size. An adopted process, or one that is past its first moments, keeps that
-     * size until its next start.
+     * Restarts a process that was started with the wrong memory size. A process that was adopted, or has been ready for
+     * longer than {@link #FIRST_MOMENTS}, keeps that size until its next start.
      */
     private void repeatStart(UnitProcess process, Instant now) {
         if (process.start() >= firstOwnStart && process.phase() == Phase.STARTING) {
@@ -586,7 +597,10 @@ public final class UnitStateMachine {
         processes.retireAll(now);
     }
 
-    /** Starts no process any more, and drains a listed one. The processes run until {@link #halt}. */
+    /**
+     * Prepares for the shutdown of the host: starts no further process, and drains the unit if it is registered. The
+     * draining processes keep running until {@link #halt}.
+     */
     public void suspend(Instant now) {
         isSuspended = true;
         restarts.abandon("the keeper shuts down");

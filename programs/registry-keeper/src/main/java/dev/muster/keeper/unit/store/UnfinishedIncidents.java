@@ -27,8 +27,9 @@ public final class UnfinishedIncidents {
     private UnfinishedIncidents() {}
 
     /**
-     * Appends the incidents of decisions that are stored and not journaled. Then gives each announcement an outcome,
-     * unless its replacement will be continued.
+     * Appends the incidents that are in the state files of units but missing from the journal. Then appends the outcome
+     * INTERRUPTED for each incident that has a start but no outcome, unless this keeper will continue its replacement
+     * or deployment.
      *
      * @param folder the directory of the unit files
      */

@@ -43,13 +43,13 @@ public final class UnitFile {
      *
      * @param memo the state of the unit and of its serving process
      * @param ports the allocated ports, by endpoint name
-     * @param claim the claim to the registration of the present start
+     * @param claim the claim with which the serving process holds its registration; empty if there is none
      * @param slot 1 if the id of the instance ends with .2. Up to release 0.5.0, it also selects the log
      * @param second the other process during a replacement: the successor before the switch, the old process after it
      * @param growth the state of the memory healing, if there is any
      * @param details the details of the serving process. Releases up to 0.5.0 ignore this field and the following ones
      * @param replacement the running replacement
-     * @param incidents the incidents of the last decision, which the journal may still lack
+     * @param incidents the incidents of the last state change, which the journal may still lack
      * @param lifecycle the manifests and the running deployment
      */
     public record Content(
@@ -158,7 +158,10 @@ public final class UnitFile {
                 .flatMap(stored -> stored.on(host).parse(unit, defaultUser));
     }
 
-    /** Whether the deployment of this file was begun for the unit, and has not succeeded. */
+    /**
+     * Whether the unit's state marks this manifest file as withheld: a deployment of the file has begun and has not
+     * succeeded.
+     */
     public static boolean withholds(Path folder, String unit, Manifest file) {
         return Optional.ofNullable(peek(folder, unit).lifecycle())
                 .map(Lifecycle::manifests)
@@ -212,7 +215,10 @@ public final class UnitFile {
         return problem;
     }
 
-    /** Replaces the content durably, or notes the {@link #problem}. A unit has to run even if the keeper's disk is full. */
+    /**
+     * Replaces the content durably. A failure is only logged and kept for {@link #problem}, because a unit has to run
+     * even if the keeper's disk is full.
+     */
     public void write(Content newContent) {
         if (newContent.equals(content) && problem.isEmpty()) {
             return;
