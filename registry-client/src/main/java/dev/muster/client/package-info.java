@@ -11,18 +11,17 @@
  * the preferred node. Meanwhile the client also keeps a connection to a follower, through which that session goes on for
  * the first seconds after a change of the leader.
  *
- * <p>A call for which the preferred node has no memory goes on at the other nodes, and asks each full node once a
- * second until its timeout; the preferred node stays the same. Behind a load balancer, such a call stays at its node.
- * If the preferred node has no memory for a view, the client moves if another node admits a new stream, at most once in
- * 30 s. Otherwise it keeps its working views, and asks for the refused view every 5 s.
+ * <p>If the preferred node refuses a call for lack of memory, the client tries the other nodes, and retries each node that lacks memory
+ * once a second until the call times out; the preferred node stays the same. Behind a load balancer, such a call stays at its node. If
+ * the preferred node has no memory for a view, the client moves if another node admits a new stream, at most once in 30 s. Otherwise it
+ * keeps its working views, and asks for the refused view every 5 s.
  *
- * <p>A client that lacks CPU time does not take that for a silent node. It stays there up to 30 s longer, but calls
+ * <p>A client that lacks CPU time does not mistake its own delays for a silent node. It stays at its node up to 30 s longer, but calls
  * keep their timeouts. A single pause of the client delays a move by its own length, plus at most 0.1 s.
  *
- * <p>A client that was without a session stream for 2 s, also during a slow failover, assumes that all clients are
- * returning, and stays at the first node that answers. For 15 to 75 s, its session does not move to the leader or to
- * another preferred node. Until three renewals in a row have taken less than a second, a node that hangs can delay its
- * writes by 6 s instead of 1 s.
+ * <p>A client that was without a session stream for 2 s, also during a slow failover, assumes that all clients are reconnecting at
+ * once, and stays at the first node that answers. For 15 to 75 s, its session does not move to the leader or to another preferred node.
+ * Until three renewals in a row have taken less than a second, a node that hangs can delay its writes by 6 s instead of 1 s.
  */
 @NullMarked
 package dev.muster.client;

@@ -14,9 +14,10 @@ import org.jspecify.annotations.Nullable;
  * advanced, updated, retired or resumed, the feature level rises, or the cluster is restored. Issuing numbers is not a
  * critical change. Only reads the state. Stateless.
  *
- * <p>The events show each such change, but a busy cluster forgets them within minutes. The fingerprint is never forgotten, and
- * differs after each change whose loss repeats numbers. The fingerprint misses an advance that lifts no ceiling: a restore then
- * continues above the advance, uses another epoch field, or closes the keyspace.
+ * <p>Each such change has an event, but a cluster with many writes evicts its events within minutes. So a {@link #fingerprint} of the
+ * state is compared too. It differs after each change whose loss would make a keyspace issue numbers twice. It does not differ after an
+ * advance that lifts no ceiling, which is safe: a restore then continues above the advance, uses another epoch field, or closes the
+ * keyspace.
  *
  * <p>A restore also undoes each change of access. These changes are reported separately, in an
  * {@code AccessBackupNeed}, because programs of release 0.7.0 attribute every {@code BackupNeed} to keyspaces.
@@ -25,7 +26,10 @@ import org.jspecify.annotations.Nullable;
 public final class CriticalChanges {
     private CriticalChanges() {}
 
-    /** Returns what a backup needs to contain all critical changes of this state. Reads all retained events. */
+    /**
+     * Returns the revision and the fingerprints that tell whether a backup contains all critical changes of this state. Reads all
+     * retained events.
+     */
     public static BackupNeed need(RegistryState state) {
         EventRing events = state.events();
         EventRecord first = null;

@@ -5,8 +5,9 @@ import dev.muster.reserved.FeatureLevels;
 import java.util.Optional;
 
 /**
- * A revision of an epoch. Fencing tokens and the index of Consul consist of these two numbers, so a restore has to begin above
- * every position that an earlier cluster has reached, also one that its backup knows nothing about.
+ * A position in the registry's history across restores: the ordinal of an epoch, and a revision in it. Fencing tokens and the index of
+ * the Consul API are computed from these two numbers and must not fall. So a restored cluster has to begin above every position that an
+ * earlier cluster has reached, even after the backup was taken.
  *
  * <p>From feature level 4 on, the clock provides such a position: the ordinal is the day, and the revision is the microsecond of
  * that day. A cluster makes far fewer than a million revisions a second, so it never catches up with the clock. Immutable.
@@ -15,7 +16,7 @@ import java.util.Optional;
  * @param revision a revision of that epoch
  */
 public record EpochPosition(long ordinal, long revision) {
-    /** The highest ordinal, a day in August 2049. With it the index of Consul stays below 2^53. */
+    /** The highest epoch ordinal, which stands for a day in August 2049. It keeps the index of the Consul API below 2^53. */
     static final long MAX_ORDINAL = 8_999;
 
     /** The first revision of a restore at midnight. Lower revisions are left for the contents of the backup. */
@@ -56,8 +57,9 @@ public record EpochPosition(long ordinal, long revision) {
         if (now.isAbove(last)) {
             return Optional.of(now);
         }
-        // The epoch of the backup has only just begun, so keep its ordinal. Later restores on the same day could not
-        // exceed a higher one.
+        // The backup's position is ahead of the clock. If the difference is within the clock skew, the backup's epoch
+        // has only just begun, so keep its ordinal. With a higher ordinal, later restores on the same day would begin
+        // below this one.
         return at(timeMillis + Limits.MIN_LOCK_PAUSE_MILLIS).isAbove(last)
                 ? Optional.of(new EpochPosition(last.ordinal, last.revision + 1))
                 : Optional.empty();

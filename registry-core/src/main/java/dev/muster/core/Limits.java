@@ -17,7 +17,7 @@ public final class Limits {
      */
     public static final int FEATURE_LEVEL = FeatureLevels.NEWEST;
 
-    /** From this level on, events and errors have fields for the details that earlier levels have only in their texts. */
+    /** From this feature level on, events and errors have structured fields for details that earlier levels give only in their texts. */
     public static final int DETAILS_FEATURE_LEVEL = FeatureLevels.DETAILS;
 
     /** Maximum length of a namespace, a service name and an instance id. */
@@ -56,10 +56,13 @@ public final class Limits {
     /** Maximum number of stored results of requests with an idempotency key. */
     public static final int MAX_KEYED_RESULTS = 10_000;
 
-    /** Maximum number of stored results of writes with an automatic key. They do not count towards {@link #MAX_KEYED_RESULTS}. */
+    /**
+     * Maximum number of stored results of writes with an automatic idempotency key, which a client library generates. They do not count
+     * towards {@link #MAX_KEYED_RESULTS}.
+     */
     public static final int MAX_AUTOMATIC_RESULTS = 10_000;
 
-    /** Maximum length of a node's report. */
+    /** Maximum length of the text that a node reports about itself to the event log. */
     public static final int MAX_REPORT_CHARS = 1024;
 
     /** Maximum length of the text of an event that a client appends. */
@@ -107,16 +110,19 @@ public final class Limits {
      */
     public static final int MAX_EVICTIONS_PER_COMMAND = 4 * MAX_REMOVALS_PER_COMMAND;
 
-    /** Maximum number of hosts, services and instances with maintenance of their own. */
+    /** Maximum number of maintenance entries, each for one host, service or instance. */
     public static final int MAX_MAINTENANCES = 10_000;
 
     /** Maximum number of aliases of a host in maintenance. */
     public static final int MAX_ALIASES = 15;
 
-    /** Maximum number of serving instances that a start of maintenance can demand of each service. */
+    /** Maximum of the number of serving instances that a request to start maintenance can require each service to keep. */
     public static final int MAX_KEEP = 10_000;
 
-    /** Maximum number of services that a preview of maintenance names, and that a start exempts from its condition. */
+    /**
+     * Maximum number of services that a preview of maintenance lists, and that a request to start maintenance can exempt from its
+     * minimum of serving instances.
+     */
     public static final int MAX_NAMED_SERVICES = 100;
 
     /** Maximum length of the reason for maintenance. */
@@ -152,16 +158,22 @@ public final class Limits {
     /** Maximum size of a key set. */
     public static final int MAX_KEYSET_SIZE = 1_048_576;
 
-    /** Maximum size of a key set that refills a client's reserve. Released clients read the size in an event as an int. */
+    /**
+     * Maximum size of a key set that refills a client's reserve, the numbers that it prefetches for an outage. The limit is needed
+     * because clients of earlier releases read the size in an event as an int.
+     */
     public static final int MAX_RESERVE_SET_SIZE = 1 << 30;
 
     /** Maximum rate of a keyspace, in numbers a second. */
     public static final long MAX_KEY_RATE = 1_000_000_000;
 
-    /** Maximum burst of a keyspace, and maximum reserve of a caller. */
+    /**
+     * Maximum burst of a keyspace (the numbers that it can issue ahead of its rate), and maximum count of numbers that a caller can
+     * report as prefetched.
+     */
     public static final long MAX_KEY_BURST = 1_000_000_000_000_000L;
 
-    /** Maximum number of shares of a range. */
+    /** Maximum number of disjoint parts (shares) into which the range of a keyspace can be divided among sites. */
     public static final int MAX_KEY_SHARES = 1_024;
 
     /**
@@ -173,7 +185,10 @@ public final class Limits {
     /** Maximum number of key sets that all sessions hold in one keyspace. */
     public static final int MAX_HELD_KEYSETS = 16_384;
 
-    /** Maximum number of ranges in the ledger of a keyspace, without the held ones. Older ranges are summarised. */
+    /**
+     * Maximum number of ranges in the ledger of a keyspace, not counting those that sessions hold. Of older ranges, only the counts are
+     * kept.
+     */
     public static final int MAX_LEDGER_RANGES = 1_024;
 
     /** Maximum number of numbers that an operator can skip when a keyspace without a rate resumes. */
@@ -203,7 +218,7 @@ public final class Limits {
     /** Maximum size of a message on a stream. */
     public static final int MAX_FRAME_BYTES = 1024 * 1024;
 
-    /** Maximum size of a command: an operation with its stamp and its session fields. */
+    /** Maximum size of a command: an operation with the leader's stamp (time, term and caller) and its session fields. */
     public static final int MAX_COMMAND_BYTES = MAX_OPERATION_BYTES + 2 * 1024;
 
     /**
@@ -215,9 +230,7 @@ public final class Limits {
     /** Maximum size of the commands that wait on the leader for a log entry. */
     public static final int MAX_QUEUED_BYTES = 32 * 1024 * 1024;
 
-    /**
-     * Maximum forward step of the registry's clock. A larger step is reduced to this value and reported as an event.
-     */
+    /** Maximum forward step of the registry's clock. A larger step is capped at this value and reported as an event. */
     public static final long MAX_CLOCK_STEP_MILLIS = 3_600_000;
 
     /** The last millisecond of the year 9999. The first command of a cluster is rejected if its stamp is later. */

@@ -13,8 +13,8 @@ import dev.muster.v1.RenewLockRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one lock. The core bases its decisions on it, and the leader uses it to predict these decisions.
- * Immutable.
+ * The state of one lock, which consists of its instance in the catalog and its {@link LockHold}. The state machine decides lock
+ * commands from it, and the leader uses it to predict these decisions. Immutable.
  *
  * <ul>
  *   <li>Instance and hold: the lock was granted by {@code Locks/Acquire}.
@@ -36,7 +36,7 @@ public record LockState(
         return of(name, state.catalog(), state.locks(), state.leases(), state);
     }
 
-    /** Reads the lock from parts that a command has changed since {@code state}. */
+    /** Reads the lock from the given catalog, holds and leases, which the current command may have changed since {@code state}. */
     public static LockState of(String name, Catalog catalog, LockHolds holds, Leases leases, RegistryState state) {
         Lease pause = leases.get(Locks.PAUSE_LEASE);
         return new LockState(
@@ -89,7 +89,7 @@ public record LockState(
                 registered.getMetadataOrDefault(Locks.OWNER, ""), registered.getRegisteredAtMillis(), "", "");
     }
 
-    /** Whether the lock was granted to this contender. It may have been revoked since. */
+    /** Whether the lock was granted to this principal's acquire request with this contender id. It may have been revoked since. */
     public boolean wasGrantedTo(String contender, String identity) {
         return hold != null
                 && hold.holder().is(identity)
@@ -108,7 +108,10 @@ public record LockState(
         return instance != null && hasHandle(handle, identity);
     }
 
-    /** Whether the request sets a new expiry time for the lock. */
+    /**
+     * Whether the renewal sets a fixed time after which the lock ends. It has to come from the holder, contain such a time, and not be
+     * older than the last request that has set one.
+     */
     public boolean isKeptBy(RenewLockRequest request, String identity) {
         return hold != null
                 && request.getKeepMillis() != 0

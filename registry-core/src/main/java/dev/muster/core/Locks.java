@@ -20,7 +20,10 @@ public final class Locks {
     /** The metadata key whose value describes the holder. */
     public static final String OWNER = "owner";
 
-    /** The id of the lease that represents the pause after a restore. No revision is that high. */
+    /**
+     * The id of the lease that represents the pause after a restore, in which no lock is granted. Other leases have a revision as their
+     * id, and no revision is that high.
+     */
     public static final long PAUSE_LEASE = 1L << 48;
 
     private Locks() {}

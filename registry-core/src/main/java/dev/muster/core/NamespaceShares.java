@@ -11,8 +11,9 @@ import dev.muster.reserved.FeatureLevels;
  * The division of the {@link Quota} among namespaces: the per-namespace quotas and the baseline. Empty below feature
  * level 6. Immutable.
  *
- * <p>The baseline has the sizes that the namespaces had when the registry became {@linkplain Quota#isCrowded crowded}, and tells which
- * of them have grown since. Their sizes alone cannot tell that: the largest namespace is often production, and not the one that leaks.
+ * <p>The baseline has the sizes that the namespaces had when the quota became {@linkplain Quota#isCrowded nearly full}, and tells which
+ * of them have grown since. Their current sizes alone cannot identify a leak: the largest namespace is often production, and not the
+ * one that leaks.
  */
 public final class NamespaceShares {
     public static final int FEATURE_LEVEL = FeatureLevels.NAMESPACE_SHARES;
@@ -62,12 +63,15 @@ public final class NamespaceShares {
                 baseline);
     }
 
-    /** The sizes of the namespaces when the registry became crowded. Empty unless the registry is crowded. */
+    /** The sizes that the namespaces had when the cluster's quota became nearly full. Empty while it is not nearly full. */
     public NamespaceSizes baseline() {
         return baseline;
     }
 
-    /** Returns the baseline; without one, the given sizes, which would become it. */
+    /**
+     * Returns the baseline, the namespace sizes from when the quota became nearly full. If none is recorded yet, returns
+     * {@code current}, which would become the baseline.
+     */
     public NamespaceSizes baselineOr(NamespaceSizes current) {
         return baseline.isEmpty() ? current : baseline;
     }

@@ -8,10 +8,10 @@ import dev.muster.reserved.FeatureLevels;
  * The limit for the memory of the state. It is part of the state from feature level 5 on, and is compared with {@link
  * RegistryState#usedBytes}, an estimate that is equal on all nodes. The core never reads the size of a heap. Immutable.
  *
- * <p>Above the quota is a reserve of an eighth of it, see {@code QuotaGate}. Events and tombstones do not count as use,
- * because a removal would otherwise free nothing. They are evicted earlier instead, as are the results of automatic
- * keys and settled ranges. So the whole state takes less than 1.3 times the quota, plus the index of namespaces and
- * stored results, of which only the number is bounded.
+ * <p>Above the quota is a reserve of an eighth of it, see {@code QuotaGate}. Events and tombstones do not count as use, because a
+ * removal would otherwise free nothing. They are evicted earlier instead, as are the stored results of automatic idempotency keys and
+ * the settled ranges of keyspaces. So the whole state takes less than 1.3 times the quota, plus the index of namespaces and stored
+ * results, of which only the number is bounded.
  *
  * @param bytes the quota; 0 for none
  * @param reserveFrom where the reserve begins: at the quota, or at the bytes that were in use when the quota was set,
@@ -47,8 +47,8 @@ public record Quota(long bytes, long reserveFrom, boolean byOperator) {
     }
 
     /**
-     * Returns the quota that results from a new default. It is not lowered below the bytes in use, so the cluster keeps
-     * its data without an operator's help. Use of the reserve does not raise it.
+     * Returns the quota after the default, which follows the members' heap sizes, has changed. The quota is not lowered below the bytes
+     * in use, so the cluster keeps its data without an operator's help. Bytes in use beyond the current quota do not raise it.
      */
     public Quota withDefault(long defaultBytes, long usedBytes) {
         long next = Math.max(defaultBytes, isNone() ? usedBytes : Math.min(usedBytes, bytes));
@@ -73,12 +73,12 @@ public record Quota(long bytes, long reserveFrom, boolean byOperator) {
         return reserveFrom + reserveBytes();
     }
 
-    /** Whether the use is in the last sixteenth of the quota, or above it. */
+    /** Whether the quota is nearly full: more than 15/16 of it are used. */
     public boolean isCrowded(long usedBytes) {
         return !isNone() && usedBytes > bytes - bytes / CROWDED_DIVISOR;
     }
 
-    /** By how much a namespace of a crowded registry can grow, and still use the reserve. */
+    /** How much a namespace may grow after the quota became nearly full, and still use the reserve above the quota. */
     public long modestGrowthBytes() {
         return bytes / MODEST_GROWTH_DIVISOR;
     }
@@ -88,7 +88,7 @@ public record Quota(long bytes, long reserveFrom, boolean byOperator) {
         return isNone() ? Long.MAX_VALUE : bytes / HISTORY_DIVISOR;
     }
 
-    /** The heap limit for the results of writes with an automatic key. */
+    /** The heap limit for the results of writes with an automatic idempotency key. */
     public long automaticResultBytes() {
         return isNone() ? Long.MAX_VALUE : bytes / AUTOMATIC_RESULTS_DIVISOR;
     }
@@ -98,13 +98,16 @@ public record Quota(long bytes, long reserveFrom, boolean byOperator) {
         return isNone() ? Long.MAX_VALUE : bytes / HISTORY_DIVISOR + Math.max(0, bytes - usedBytes);
     }
 
-    /** The heap limit for the outages of services. Their size is deducted from the share of the tombstones. */
+    /**
+     * The heap limit for the records of services that have lost their last serving instance (outages). Their size is deducted from the
+     * limit for tombstones.
+     */
     public long outageBytes() {
         return isNone() ? MAX_OUTAGE_BYTES : Math.min(MAX_OUTAGE_BYTES, bytes / OUTAGES_DIVISOR);
     }
 
     /**
-     * The heap limit for the settled ranges of keyspaces: a fixed share, plus the part of the quota that data and
+     * The heap limit for the ranges in keyspace ledgers that no session holds: a fixed share, plus the part of the quota that data and
      * tombstones leave free.
      */
     public long ledgerBytes(long usedBytes, long tombstoneBytes) {

@@ -95,7 +95,7 @@ public final class RegistryState {
         return identity.epochId();
     }
 
-    /** The number of the epoch: 1 until the first restore, then see {@link EpochPosition}. */
+    /** The ordinal of the epoch: 1 until the first restore. {@link EpochPosition} describes how a restore derives it from the date. */
     public long epochOrdinal() {
         return identity.epochOrdinal();
     }
@@ -116,8 +116,8 @@ public final class RegistryState {
     }
 
     /**
-     * The registry's clock in milliseconds since 1970. It follows the stamps of the commands with limited steps and
-     * never goes back.
+     * The registry's clock in milliseconds since 1970. It follows the leader's timestamps in the commands, but never goes back, and
+     * each forward step is limited.
      */
     public long clockMillis() {
         return clockMillis;
@@ -133,10 +133,7 @@ public final class RegistryState {
         return leader;
     }
 
-    /**
-     * The lowest revision from which a client can continue with changes. The removals up to this revision may be
-     * forgotten.
-     */
+    /** The lowest revision from which a watch can resume. The tombstones of removals up to this revision may have been evicted. */
     public long compactedRevision() {
         return catalog.compactedRevision();
     }
@@ -149,7 +146,7 @@ public final class RegistryState {
         return leases;
     }
 
-    /** Whether the lease of the instance has expired but is held by the expiry budget. */
+    /** Whether the lease of the instance has expired, but is kept because too many instances of a service would expire at once. */
     public boolean isHeld(InstanceRecord instance) {
         Lease lease = instance.lease() == 0 ? null : leases.get(instance.lease());
         return lease != null && lease.held();
@@ -235,14 +232,14 @@ public final class RegistryState {
     }
 
     /**
-     * Returns the bytes of stored results that count against the quota: none from feature level 6 on. The results of
-     * idempotency keys must not be evicted early, so nobody could free a quota that they have filled.
+     * Returns how many bytes of the stored results of idempotency keys count against the quota. From feature level 6 on none do: these
+     * results must not be evicted early, so nobody could free a quota that they have filled.
      */
     private static long countedBytes(int featureLevel, KeyedResults results) {
         return featureLevel < NamespaceShares.FEATURE_LEVEL ? results.heapBytes() : 0;
     }
 
-    /** The heap that the results of writes with a key take outside of the quota. */
+    /** The heap that the stored results of idempotency keys take without counting against the quota. */
     public long storedResultBytes() {
         return automaticResults.heapBytes() + results.heapBytes() - countedBytes(featureLevel, results);
     }
@@ -274,8 +271,9 @@ public final class RegistryState {
     }
 
     /**
-     * The hash of the current content. Outages, keyspaces, open pairs, access control, locks, the quota, maintenance and the results of requests with a key are
-     * included only if there are any, so that a state without them has the same hash as before these features existed.
+     * The hash of the current content. Outages, keyspaces, open pairs, access control, locks, the quota, maintenance and the results of
+     * requests with an idempotency key are included only if there are any, so that a state without them has the same hash as before
+     * these features existed.
      */
     public long contentHash() {
         long base = outages.isEmpty() ? baseHash() : Fingerprint.mix(baseHash(), outages.fingerprint());

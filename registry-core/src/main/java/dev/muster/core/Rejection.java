@@ -277,7 +277,7 @@ public final class Rejection extends RuntimeException {
                         + defect.getClass().getSimpleName() + "; please report it");
     }
 
-    /** Returns the same rejection with the name of a part of the request as a prefix of its message. */
+    /** Returns the same rejection with a prefix in its message that names the rejected part of the request, such as {@code changes[2]}. */
     public Rejection withPrefix(String part) {
         return new Rejection(
                 error.toBuilder().setMessage(part + ": " + error.getMessage()).build());

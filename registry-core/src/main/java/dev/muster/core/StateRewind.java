@@ -16,7 +16,7 @@ import dev.muster.v1.Past;
  * retained. Not thread-safe.
  */
 public final class StateRewind {
-    /** The initial state without its catalog, so that undone instances need not stay in memory. */
+    /** The state from which the rewind started, without its catalog, so that instances whose events are undone can be garbage collected. */
     private final RegistryState newest;
 
     private Catalog catalog;
@@ -39,8 +39,8 @@ public final class StateRewind {
     }
 
     /**
-     * Returns a state with the services, their instances and the held leases of this revision and time. All other parts
-     * are not those of the revision.
+     * Returns a state with the services, their instances and the held leases of this revision and time. The other parts of the result
+     * are not rewound.
      */
     public RegistryState stateAt(long revision, long clockMillis) {
         return newest.toBuilder()

@@ -6,11 +6,10 @@
  *
  * <h2>The size of the state</h2>
  *
- * <p>Each part of the state keeps the sum of its estimated sizes ({@code HeapBytes}), so
- * {@code RegistryState#usedBytes} needs no iteration. After an operation, {@code QuotaGate#check} compares the draft
- * with the {@code Quota} and rejects growth. A command that makes a revision then trims events and tombstones to their
- * shares. The sizes decide outcomes, so they are frozen with their feature level. {@code StateSizeTest} compares them
- * with the real objects.
+ * <p>Each part of the state keeps the sum of its estimated sizes ({@code HeapBytes}), so {@code RegistryState#usedBytes} needs no
+ * iteration. After an operation, {@code QuotaGate#check} compares the draft with the {@code Quota} and rejects growth. A command that
+ * creates a revision then trims events and tombstones to their limits. The estimated sizes decide the outcomes of commands, so they
+ * must not change within a feature level. {@code StateSizeTest} compares them with the real objects.
  *
  * <p>The catalog derives {@code NamespaceSizes}. {@code NamespaceGate} compares them with the quotas and the baseline
  * in {@code NamespaceShares}, which level 6 adds to the snapshot. The baseline is an earlier version of that persistent
@@ -21,7 +20,7 @@
  *
  * <h2>The size of the history</h2>
  *
- * <p>History has shares beside the quota:
+ * <p>Historical data does not count against the quota, but has limits that are derived from it:
  *
  * <ul>
  *   <li><b>Removed instances</b> may take a sixteenth of the quota, and the part of the quota that is not used.
@@ -36,10 +35,10 @@
  *
  * <h2>Reliable instances</h2>
  *
- * <p>{@code Reliability} says whether another instance serves. Without enough other reliable instances, maintenance
- * asks, waits or refuses, and crash detection leaves the instance to its lease. A deployment, which counts the units of
- * one keeper with their shared lease, does not stop the unit. {@code muster apply --prune} warns, and
- * {@code --keep-services} refuses only if no other instance is {@code up}.
+ * <p>{@code Reliability} says whether another instance serves. Without enough other reliable instances, maintenance asks, waits or
+ * refuses, and crash detection lets the instance serve until its lease expires. A deployment, which counts the units of one keeper with
+ * their shared lease, does not stop the unit. {@code muster apply --prune} warns, and {@code --keep-services} refuses only if no other
+ * instance is {@code up}.
  *
  * <h2>A restore takes its position from the clock</h2>
  *
@@ -66,9 +65,9 @@
  *
  * <h2>Who is refused at a full quota</h2>
  *
- * <p>When the use passes 15/16 of the quota, the cluster notes the size of each namespace as its <b>baseline</b>. Above
- * the quota, a namespace that is no larger than its baseline, as when pods are replaced, may use half of the quota
- * reserve. One that has grown by at most 1/64 of the quota may use a quarter, and one that has grown more is refused.
+ * <p>When the use passes 15/16 of the quota, the cluster records the size of each namespace as its <b>baseline</b>. Above the quota, a
+ * namespace that is no larger than its baseline, as when pods are replaced, may use half of the quota reserve. One that has grown by at
+ * most 1/64 of the quota may use a quarter, and one that has grown more is refused.
  *
  * <p>Leases, sessions and locks belong to a principal. One that leaks them can use only an eighth of the reserve.
  *

@@ -15,13 +15,14 @@
  * Rejected: a new session after a failure (a delayed write of the old one could replace the client's own instance); a reset of
  * each component in place (every new field would need one); a watchdog thread (a process at its limits may not get one).
  *
- * <p>After a restore, a client accepts a successor of its cluster: one that descends from it through one or more
- * restores, or a later restore that has a common ancestor with it. The ordinal of a successor is not lower. The proof
- * is the {@code RESTORED} events among the last 10,000 events of the backup, and that of the restore itself.
+ * <p>After a backup was restored into a new cluster, a client may switch to a successor of its own cluster: a cluster that descends
+ * from it through one or more restores, or a later restore that has a common ancestor with it. A successor never has a lower epoch
+ * ordinal. The client reads the ancestry from {@code RESTORED} events: those among the last 10,000 events of the backup, and the event
+ * of the restore itself.
  *
- * <p>A client knows a cluster as replaced if it has left that cluster for a later restore, or if that cluster is an
- * ancestor of its own or an earlier restore. A node of such a cluster counts as failed, also for lookups and locks.
- * While a client has a session or a view, so does each node of another cluster than theirs.
+ * <p>A client treats a cluster as replaced if it has left that cluster for a later restore, or if that cluster is an ancestor of its
+ * own or an earlier restore. A node of such a cluster counts as failed, also for lookups and locks. While a client has a session or a
+ * view, every node outside the cluster of that session or view also counts as failed.
  *
  * <p>A refusal for lack of memory lacks {@code try_another_node} if the leader has refused a forwarded call, because
  * every node forwards to the same leader. Clients then retry the call after a second.
@@ -34,8 +35,7 @@
  *
  * <ul>
  *   <li>When a client retries: {@code Retry}, {@code WriteAttempts}.
- *   <li>Which node a client uses, and which cluster: {@code Router}, {@code Search}, {@code Times};
- *       {@code HomeCluster}.
+ *   <li>Which node a client uses, and which cluster: {@code Router}, {@code SlowNodeSearch}, {@code Times}; {@code HomeCluster}.
  * </ul>
  *
  * <h2>The Java client needs Java 17, and brings its own gRPC</h2>

@@ -19,19 +19,19 @@ import org.jspecify.annotations.Nullable;
  * cluster is open: every caller may do everything. Every caller has at least the permissions of {@link #ANONYMOUS}.
  * Immutable, thus thread-safe.
  *
- * <p>This principal is the only switch, so an upgraded cluster stays open, and one command restricts or opens all
- * nodes.
+ * <p>The presence of this principal is the only thing that enables access control, so an upgraded cluster stays open, and one command
+ * restricts or opens all nodes.
  */
 public final class AccessControl {
     public static final String ANONYMOUS = "anonymous";
 
     /**
-     * The identity of a caller that has proven access to the data folder of the leader. It may do everything. No principal can
-     * have this name.
+     * The identity of a caller that has proven access to the data directory of the leader. It may do everything. No principal can have
+     * this name.
      */
     public static final String LOCAL_OPERATOR = "local operator";
 
-    /** The role that permits everything, and the first principal that has it. */
+    /** The name of the role that permits everything, and also the name of a new cluster's first principal, which has that role. */
     private static final String OPERATOR = "operator";
 
     private static final AccessControl EMPTY =
@@ -143,8 +143,8 @@ public final class AccessControl {
     }
 
     /**
-     * Whether the principal has the permission for at least one resource. Roles have no effect on calls between nodes, which
-     * precede the first state of a node.
+     * Whether the principal has the permission for at least one resource. The permission for calls between nodes is always granted
+     * here, because a node makes such calls before it has a state with roles.
      */
     public boolean allowsAny(String principal, Permission permission) {
         if (isOpen() || principal.equals(LOCAL_OPERATOR)) {

@@ -7,10 +7,11 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The definition of a type of request. It applies to the request in an RPC and in a session. Immutable.
+ * The access rules of one type of request, and whether it needs the leader. They apply whether the request arrives as an RPC or in a
+ * session. Immutable.
  *
  * @param type the default instance of the request
- * @param permissionFor returns what the caller needs
+ * @param permissionFor returns the permission that the caller needs
  * @param resources returns what the request accesses. If this is empty, the caller needs the permission for any resource,
  *     and a result with several resources contains only those that the caller may access.
  * @param leaderOnly whether only the leader can execute the request; other nodes forward it

@@ -13,8 +13,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes or rejects a write with an {@link AutomaticKey} at most once, however late an attempt arrives. An unknown
- * key is refused unless its epoch and revision prove that the key is new.
+ * Executes or rejects a write with an {@link AutomaticKey} (an idempotency key that a client library generates) at most once, however
+ * late an attempt arrives. A key without a stored result is refused, unless the epoch and revision in the key prove that no result for
+ * it was evicted.
  *
  * <p>Rejections are stored, too. Otherwise a delayed first attempt could be executed after the client has reported the
  * rejection of the retry. Stateless.
@@ -51,8 +52,8 @@ final class AutomaticKeyGate {
                 .with(new AutomaticResult(id, caller, result.encoded()))
                 .limitedTo(Limits.MAX_AUTOMATIC_RESULTS, draft.quota.automaticResultBytes());
         if (draft.automaticResults.completeFrom() > draft.base().revision()) {
-            // Create a new revision, because new keys need a higher one: results of the current revision have been
-            // evicted by writes that changed nothing.
+            // Writes that changed nothing have evicted results whose keys contain the current revision, so new keys
+            // with that revision would be refused. Create a higher revision for them.
             draft.changeWithoutEvent();
         }
         return result;

@@ -49,7 +49,7 @@ final class CatalogChanges {
         return draft.response(Result.UPDATE_FIELD_NUMBER);
     }
 
-    /** Executes the command of a leader that has missed the heartbeats of an instance. */
+    /** Sets the status of an instance to DOWN. The leader proposes this command when the heartbeats of the instance's check are overdue. */
     static CommandResult markDown(Draft draft, MarkDown request) {
         draft.rules().markDown(request);
         InstanceName key = InstanceName.of(request.getKey());
@@ -187,9 +187,8 @@ final class CatalogChanges {
     }
 
     /**
-     * Registers the process that was registered last under this key, after it was removed. The process keeps its
-     * incarnation. A new incarnation would fence the process itself if the reply got lost: its next attempt would name
-     * the old incarnation.
+     * Registers a removed instance again for the process that had registered it last. The process keeps its incarnation. With a new
+     * incarnation, a lost reply would fence the process itself, because its next attempt would still send the old one.
      */
     private static long restoreIncarnation(
             Draft draft, InstanceName key, byte[] normalized, long lease, long incarnation) {

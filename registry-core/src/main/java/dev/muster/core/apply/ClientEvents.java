@@ -8,7 +8,10 @@ import dev.muster.v1.AppendEventResponse;
 import dev.muster.v1.EventType;
 import dev.muster.v1.Result;
 
-/** Appends events of clients to the event log. Changes nothing else, except for pairs of events. Stateless. */
+/**
+ * Appends events of clients to the event log. The only other change to the state is that an event can open or close a BEFORE/AFTER
+ * pair. Stateless.
+ */
 final class ClientEvents {
     private ClientEvents() {}
 

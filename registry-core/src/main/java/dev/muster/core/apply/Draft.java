@@ -143,12 +143,12 @@ final class Draft {
                 base.featureLevel(), catalog, leases, sessions, keyspaces, pairs, access, results, locks, maintenance);
     }
 
-    /** The registry's clock after the stamp of this command was applied. */
+    /** The registry's clock after it was advanced to the leader's timestamp in this command. */
     long clockMillis() {
         return clockMillis;
     }
 
-    /** The leader's own clock, within the range of the registry's clock. It can go back. */
+    /** The leader's timestamp in this command, clamped to the valid range of times. Unlike the registry's clock, it can go back. */
     long stampMillis() {
         return Math.max(0, Math.min(command.getStamp().getTimeMillis(), Limits.MAX_CLOCK_MILLIS));
     }
@@ -181,8 +181,8 @@ final class Draft {
     }
 
     /**
-     * Sets the clock to the time of the stamp. The clock never goes back, and a forward step is limited. The first
-     * command of a cluster sets the clock without a limit.
+     * Advances the registry's clock to the leader's timestamp in the command. The clock never goes back, and a forward step is limited.
+     * The first command of a cluster sets the clock without a limit.
      */
     void advanceClock() {
         long stampMillis = command.getStamp().getTimeMillis();
@@ -259,7 +259,10 @@ final class Draft {
         return event;
     }
 
-    /** Creates a new revision without an event. Only frequently granted locks, maintenance sweeps and automatic keys do that. */
+    /**
+     * Makes the command create a new revision although it emits no event. Needed only for frequently granted locks, maintenance sweeps
+     * and automatic idempotency keys.
+     */
     void changeWithoutEvent() {
         changedWithoutEvent = true;
     }
@@ -331,7 +334,7 @@ final class Draft {
         return createsRevision() ? nextRevision() : base.revision();
     }
 
-    /** Returns the response of an operation, which is this field of the {@link Result}. It contains only a header. */
+    /** Returns a response that contains only a header. {@code operation} is the field number of the response in {@link Result}. */
     CommandResult response(int operation) {
         return response(operation, HEADER_FIELD, 0);
     }
@@ -366,9 +369,8 @@ final class Draft {
     }
 
     /**
-     * Returns the fingerprint of the command for the hash chain. A write in a session contains the fingerprint of its
-     * operation, which is not computed again. The node and the principal of its stamp are in its events and left out
-     * here.
+     * Returns the fingerprint of the command for the hash chain. A write in a session already contains a digest of its operation, which
+     * is reused. The node and the principal in the stamp of such a write are left out, because its events contain them.
      */
     private static long fingerprint(Command command) {
         return command.getDigest() == 0
@@ -390,8 +392,8 @@ final class Draft {
      * because an event has to report it, and the first setting of the clock, because the cluster does not exist until
      * then.
      *
-     * <p>The leases may have changed without an event: an ended lease is removed when other commands have removed or
-     * replaced the last instances under it. So may the times of locks.
+     * <p>The leases may have changed without an event: an ended lease is removed when other commands have removed or replaced the last
+     * instances under it. The remaining times of locks can also change without an event.
      */
     private Outcome unchangedOutcome(CommandResult result) {
         boolean keepsClock = clockJumped || base.clusterId().isEmpty() || beginsEpoch();

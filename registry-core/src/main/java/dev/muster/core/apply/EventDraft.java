@@ -211,7 +211,7 @@ final class EventDraft {
         return this;
     }
 
-    /** Encodes the event at its position in the event log, with the fields of the active level. */
+    /** Encodes the event at its position in the event log, with the fields of the active feature level. */
     EventRecord toRecord(long sequence, long revision, long timeMillis, int featureLevel, WireWriter out) {
         out.clear();
         out.number(Event.CHECK_FAILED_FIELD_NUMBER, checkFailed ? 1 : 0);

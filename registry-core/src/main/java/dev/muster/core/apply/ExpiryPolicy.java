@@ -34,8 +34,8 @@ final class ExpiryPolicy {
     }
 
     /**
-     * Creates the policy for the lease. The lease of a session itself is decided together with all other leases of the
-     * session.
+     * Creates the policy for an expired lease. If it is the lease of a session itself, the policy counts the instances under all leases
+     * of that session, because they would end together.
      */
     static ExpiryPolicy forLease(Draft draft, Lease lease) {
         ExpiryPolicy policy = new ExpiryPolicy(draft);
@@ -86,8 +86,8 @@ final class ExpiryPolicy {
     }
 
     /**
-     * Returns the open window of the service, or a new one. Null if the service has too few leased instances for a
-     * budget.
+     * Returns the expiry budget of the service for the current time window, starting a new window if none is open. Returns null if the
+     * service has too few leased instances for a budget.
      */
     private @Nullable ExpiryBudget budget(ServiceName name) {
         Settings settings = draft.settings();

@@ -14,10 +14,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Decides which layer of a {@link LayeredInstance} a request changes. Stateless.
+ * Decides whether a request changes an instance's own values or overrides them, which are separate layers of a {@link LayeredInstance}.
+ * Stateless.
  *
- * <p>Checkers, bridges, and {@code muster apply} of release 0.4.0 write back the status that they have read. If that is DRAINING, they do
- * not mean to drain.
+ * <p>Checkers, bridges, and {@code muster apply} of release 0.4.0 write back the status that they have read. If that is DRAINING, they
+ * do not mean to start a drain, so this class recognizes such requests and keeps the instance's own status.
  */
 final class InstanceUpdates {
     private InstanceUpdates() {}
@@ -57,7 +58,8 @@ final class InstanceUpdates {
         if (isByFile && current.inMaintenance() && requested.getStatus() == Status.STATUS_DRAINING) {
             keepStatus(next, before.ownStatus(), before.metadata().containsKey(ReservedNames.CHECK));
             if (requested.containsMetadata(ReservedNames.ZERO_WEIGHT)) {
-                // Such a registration relies on DRAINING to keep calls away, so set the weight to 0 instead.
+                // A registration cannot have the weight 0, so the service file sends DRAINING to keep calls away. That
+                // status was ignored above, so set the weight to 0 instead.
                 next.setOwnWeight(0);
             }
         }
@@ -105,9 +107,9 @@ final class InstanceUpdates {
     }
 
     /**
-     * Keeps the own status when a caller writes back DRAINING. If the caller also removes the check, the status becomes
-     * UP, unless the own status is DRAINING. The caller would have reset the check's verdict had the instance not
-     * appeared to drain, and no checker would revise it later.
+     * Keeps the instance's own status (the one without overrides) when a caller only writes back the DRAINING that it has read. If the
+     * caller also removes the health check, the status becomes UP, unless the own status is DRAINING. The reason: the caller would have
+     * reset the status from the last check had it not read DRAINING, and no checker will update that status any more.
      */
     private static void keepStatus(LayeredInstance next, Status own, boolean hadCheck) {
         boolean verdictEnds =
@@ -127,8 +129,8 @@ final class InstanceUpdates {
     }
 
     /**
-     * Returns the metadata after the update. With overrides enabled, system entries survive a replacement, unless the
-     * caller expects a revision: such a caller has read them, and omits those that it wants to remove.
+     * Returns the metadata after the update. With overrides enabled, system entries survive a replacement, unless the request has an
+     * expected revision: such a caller has read them, and omits those that it wants to remove.
      */
     private static Map<String, String> metadata(Draft draft, Map<String, String> before, UpdateRequest request) {
         Map<String, String> next = new TreeMap<>(before);
@@ -145,8 +147,9 @@ final class InstanceUpdates {
     }
 
     /**
-     * Whether a registration without a lease writes back an instance that was read during maintenance, but without its
-     * overrides. A registration with none of the fields that the registry sets is no such echo, and does mean to drain.
+     * Whether a registration without a lease only writes back the DRAINING status that its caller has read during maintenance, without
+     * the overrides that would show this. It is recognized by other fields that only the registry sets. A registration with none of
+     * these fields was not read from the registry, and does mean to drain.
      */
     static boolean echoesMaintenance(Draft draft, InstanceRecord current, InstanceValues requested) {
         return current.inMaintenance()
@@ -158,9 +161,8 @@ final class InstanceUpdates {
     }
 
     /**
-     * Replaces the DRAINING status of a registration that {@link #echoesMaintenance} with the instance's own status.
-     * Registrations of the Consul bridge, and of a service file with the weight 0, stay unchanged: they do mean to
-     * drain.
+     * Replaces the DRAINING status of a registration that only writes back what was read during maintenance with the instance's own
+     * status. Registrations of the Consul bridge, and of a service file with the weight 0, stay unchanged: they do mean to drain.
      */
     static Instance withOwnStatus(InstanceRecord current, Instance requested) {
         if (requested.containsMetadata(ReservedNames.CONSUL) || requested.containsMetadata(ReservedNames.ZERO_WEIGHT)) {

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * host as id. When such an instance expires or is registered again, this class adds an event after the event about the
  * instance. Stateless.
  *
- * <p>Keepers do not report each other, because each would do so at a different time. If many fall silent at once, the
- * expiry budget holds them, which points to the network.
+ * <p>The registry emits these events, and not the other keepers, because each keeper would report a loss at a different time. If many
+ * keepers stop renewing at once, a network fault is the likely cause, and the expiry budget keeps their leases from ending.
  */
 final class KeeperEvents {
     private static final ServiceName SERVICE = new ServiceName("muster", "keeper");

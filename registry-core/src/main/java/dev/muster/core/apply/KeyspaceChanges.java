@@ -19,7 +19,10 @@ import java.util.List;
 
 /** Issues key sets, takes back unused numbers, and settles the key sets of ended sessions. Stateless. */
 final class KeyspaceChanges {
-    /** Limits a caller's reserve to this fraction (1/n) of the available numbers, counting the reserve itself as available. */
+    /**
+     * Limits the numbers that a caller prefetches (its reserve) to this fraction (1/n) of the available numbers. The numbers that the
+     * caller has already prefetched count as available.
+     */
     private static final int RESERVE_DIVISOR = 8;
 
     private KeyspaceChanges() {}
@@ -54,7 +57,8 @@ final class KeyspaceChanges {
                     ? "it waits out the margin for clocks, as after a restore" + retry
                     : "its rate is " + ceiling.rate() + " a second" + retry
                             + ", or raise the rate with 'muster keys update'";
-            // The clients for Python and Node.js recognize the ceiling by the start of this text.
+            // The clients for Python and Node.js recognize a refusal at the keyspace's ceiling by the start of this
+            // text.
             throw Rejection.retryLater(
                     "keyspace " + name + " has " + available + " numbers available now (asked for: " + size
                             + "), because " + reason,

@@ -107,8 +107,9 @@ final class KeyspaceLifeCycle {
     }
 
     /**
-     * Returns the rejection for resuming an open keyspace. It says so if {@code from} is above the high-water mark: of
-     * two operators who resume at once, the one with the higher number must not mistake the refusal for a success.
+     * Returns the rejection for resuming an open keyspace. If {@code from} is above the high-water mark, the rejection says that the
+     * numbers in between were not skipped: of two operators who resume at once, the one with the higher number must not mistake the
+     * refusal for a success.
      */
     private static Rejection notClosed(Draft draft, Keyspace keyspace, Uint128 from) {
         String name = keyspace.spec().name();
@@ -213,8 +214,8 @@ final class KeyspaceLifeCycle {
     }
 
     /**
-     * Returns the highest allowed high-water mark, at most {@code maxCount} above the start. The counts of the ledger
-     * have to fit a long.
+     * Returns the highest allowed high-water mark, at most {@code maxCount} above the start. The limit is needed because the ledger
+     * counts the issued numbers in a long.
      */
     private static Uint128 highestMark(Keyspace keyspace, long maxCount) {
         long passed = keyspace.spec().start().distanceTo(keyspace.highWaterMark());

@@ -17,9 +17,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * An instance while a command changes it, in three layers: the values of its process or check, those that others have
- * set, and maintenance. The catalog stores the effective values, and the hidden ones in {@link Overrides}. Below
- * feature level 5 there is only the first layer.
+ * A mutable instance that a command is changing, in three layers: its own values, which its process or health check has set; the
+ * overrides of other callers; and maintenance. The catalog stores the effective values, and keeps the own values that they hide in
+ * {@link Overrides}. Below feature level 5 there is only the first layer.
  *
  * <p>A weight or an entry of the metadata that somebody else has set stays until the process itself changes that value. A drain stays until
  * somebody else sets a status. Entries of {@link SystemMetadata} have only one layer. Not thread-safe.
@@ -65,13 +65,19 @@ final class LayeredInstance {
         return instance.getStatus();
     }
 
-    /** Sets the own status. This ends a suspicion, because an explicit status is more reliable. */
+    /**
+     * Sets the instance's own status, which overrides can hide. This also clears the suspicion that its process has crashed, because an
+     * explicit status is more reliable.
+     */
     void setOwnStatus(Status status) {
         instance.setStatus(status);
         overrides.clearSuspected();
     }
 
-    /** Sets whether the instance is suspected, which shows a serving instance as DOWN. A drain and maintenance end the suspicion. */
+    /**
+     * Sets whether the instance's process is suspected of having crashed, which shows a serving instance as DOWN. A drain or
+     * maintenance clears the suspicion.
+     */
     void setSuspected(boolean suspected) {
         overrides.setSuspected(suspected);
     }
@@ -149,7 +155,7 @@ final class LayeredInstance {
         return entries;
     }
 
-    /** Returns the instance to store, under the maintenance of the draft. Call it once. */
+    /** Returns the instance to store, with the overrides and any maintenance in the draft applied. Call it only once. */
     Instance build(Draft draft, InstanceName key) {
         boolean covered = isCovered(draft, key);
         if (overrides.getMaintenance() && !covered && needsProbe(draft)) {
@@ -177,9 +183,9 @@ final class LayeredInstance {
     }
 
     /**
-     * Whether the instance has to return to STARTING when its maintenance ends. Checkers record results for a draining
-     * instance but set no status, so its own status is as old as the maintenance. In STARTING, its checker probes it at
-     * once, and nobody calls it before that. If no checker runs, only a recorded result can have outdated the status.
+     * Whether the instance has to return to STARTING when its maintenance ends. Checkers record results for a draining instance but set
+     * no status, so its own status dates from before the maintenance. In STARTING, its checker probes it at once, and nobody calls it
+     * before that. If no checker runs, only a recorded result can have outdated the status.
      */
     private boolean needsProbe(Draft draft) {
         if (!SystemMetadata.isChecked(instance) || ownStatus() == Status.STATUS_DRAINING) {

@@ -18,7 +18,10 @@ import dev.muster.internal.v1.Command;
 final class Leaks {
     private Leaks() {}
 
-    /** Whether the operation adds to a leak of its caller. Anonymous sessions never do, because an operator may need one. */
+    /**
+     * Whether the operation adds a lease, session or lock for a caller that is leaking them. Opening a session without credentials
+     * never counts, because an operator may need such a session.
+     */
     static boolean grows(Draft draft, Quota quota) {
         if (draft.base().featureLevel() < NamespaceShares.FEATURE_LEVEL) {
             return false;
@@ -33,7 +36,7 @@ final class Leaks {
                 && manyAreEmpty(draft.leases.countOf(caller), draft, quota);
     }
 
-    /** Returns the advice for a caller whose leak {@link #grows}, with the number of its locks or leases. */
+    /** Returns the advice for a caller that is refused because it leaks locks or leases. The text includes how many it has. */
     static String advice(Draft draft) {
         String caller = draft.command().getStamp().getIdentity();
         String holder = caller.isEmpty() ? "callers without credentials have " : "the principal " + caller + " has ";
@@ -50,8 +53,8 @@ final class Leaks {
     }
 
     /**
-     * Whether the empty leases among {@code leases} take more than {@link Quota#modestGrowthBytes}. Assumes that the
-     * count includes all leases with instances.
+     * Whether the leases without instances, out of this number of leases, take more than {@link Quota#modestGrowthBytes}. Their number
+     * is estimated by subtracting all leases of the cluster that have instances.
      */
     private static boolean manyAreEmpty(long leases, Draft draft, Quota quota) {
         long empty = leases - draft.catalog.leasesInUse();

@@ -126,8 +126,8 @@ record LeaseTermination(
     }
 
     /**
-     * Removes the instances under the lease. Leaves those above the limit of one command to {@link #sweep}. Returns the
-     * number of all.
+     * Removes the instances under the lease, up to the limit of one command, and leaves the rest to {@link #sweep}. Returns the number
+     * of all instances under the lease, including that rest.
      */
     private int removeInstances(Draft draft, long lease, long session) {
         int count = draft.catalog.countUnderLease(lease);
@@ -153,8 +153,8 @@ record LeaseTermination(
             EventDraft event = draft.emit(instanceEvent, cause, key, instance.incarnation(), lease, undo)
                     .setSession(session);
             if (instanceEvent == EventType.EVENT_TYPE_INSTANCE_EXPIRED) {
-                // Look up maintenance by name and hosts: a keeper is exempt from maintenance, but its loss during
-                // maintenance of its host is planned too.
+                // Use the lookup by name and hosts, which ignores exemptions: a keeper is exempt from maintenance, but
+                // its loss during maintenance of its host still counts as planned.
                 MaintenanceRecord planned =
                         draft.maintenance.isEmpty() ? null : draft.maintenance.covering(key, instance.hosts());
                 event.setMaintenance(planned);

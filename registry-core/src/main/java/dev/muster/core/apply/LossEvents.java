@@ -20,8 +20,9 @@ import dev.muster.v1.Result;
 import dev.muster.v1.Status;
 
 /**
- * Adds to the event log what nodes need to know about lost instances. Nodes derive losses from events; the state
- * contains only those that {@link OutageChanges} records. Stateless.
+ * Records in the event log what nodes need to track lost instances: acknowledgements of losses, which new instances can replace a lost
+ * one, and which removals follow a failed check. Nodes derive the losses from events; the state contains only the outages that
+ * {@link OutageChanges} records. Stateless.
  */
 final class LossEvents {
     private LossEvents() {}
@@ -54,8 +55,9 @@ final class LossEvents {
     }
 
     /**
-     * Whether a checker removes the instance because its check has failed. A deregistration carries no reason, but
-     * checkers of all releases send one only for {@code remove-after}, and in their own session.
+     * Whether a checker removes the instance because its check has failed. A deregistration carries no reason, so this is inferred from
+     * its session: checkers of all releases deregister in their own session, and only when a check has failed for its
+     * {@code remove-after} time.
      */
     static boolean isRemovalByChecker(Draft draft, InstanceRecord instance) {
         long session = draft.command().getSession();
@@ -77,8 +79,8 @@ final class LossEvents {
     }
 
     /**
-     * Whether the instance has been unregistered since the revision. Without a tombstone, it may have been removed as
-     * late as the compacted revision.
+     * Whether the instance was removed at or before the revision, and is not registered now. Without a tombstone, the removal is
+     * assumed to be as late as possible: at the compacted revision.
      */
     private static boolean isAbsentSince(Catalog catalog, InstanceName name, long revision) {
         ServiceEntry service = catalog.service(name.service());

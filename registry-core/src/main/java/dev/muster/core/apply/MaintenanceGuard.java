@@ -20,8 +20,8 @@ final class MaintenanceGuard {
     private MaintenanceGuard() {}
 
     /**
-     * Rejects an exclusive start if the scope is already in maintenance for another reason. The reason distinguishes a
-     * retry from somebody else's maintenance, since operators and scripts often share a principal.
+     * Rejects a request for exclusive maintenance if the scope is already in maintenance with another reason text. The reason, and not
+     * the principal, distinguishes a retry from somebody else's maintenance, since operators and scripts often share a principal.
      */
     static void checkExclusive(Draft draft, MaintenanceCoverage extent, StartMaintenanceRequest request) {
         if (!request.getExclusive()) {
@@ -38,7 +38,7 @@ final class MaintenanceGuard {
         }
     }
 
-    /** Rejects a start that would leave a service fewer serving instances than the request demands. */
+    /** Rejects a start of maintenance that would leave a service with fewer serving instances than the request demands. */
     static void check(Draft draft, MaintenanceCoverage extent, StartMaintenanceRequest request) {
         if (request.getKeep() == 0) {
             return;
@@ -63,8 +63,9 @@ final class MaintenanceGuard {
     }
 
     /**
-     * Rejects an update that has only an expected revision if maintenance is about to drain the instance. Such an
-     * update asks whether the instance is unchanged, and until the sweep reaches it, it only appears to be.
+     * Rejects an update that contains nothing but an expected revision, if maintenance is about to drain the instance. Callers send
+     * such an update to check that the instance is unchanged. It would wrongly succeed while the maintenance has started, but its sweep
+     * has not reached the instance yet.
      */
     static void checkUnchanged(Draft draft, InstanceRecord current, UpdateRequest request) {
         boolean isEmpty = !request.hasStatus()

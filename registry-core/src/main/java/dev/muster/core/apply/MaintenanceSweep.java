@@ -37,7 +37,7 @@ final class MaintenanceSweep {
         this.position = entry.getPosition().getId().isEmpty() ? Coverage.START : InstanceName.of(entry.getPosition());
     }
 
-    /** Processes the next batch of instances of the entry, if its sweep is pending. */
+    /** Applies the start or the end of this maintenance to the next batch of instances. Does nothing if all instances were processed. */
     static void step(Draft draft, MaintenanceEntry entry) {
         if (entry.hasPosition()) {
             MaintenanceSweep sweep = new MaintenanceSweep(draft, entry);

@@ -13,13 +13,13 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Applies quota limits to the namespaces that an operation has enlarged, from feature level 6 on. See
- * {@link NamespaceShares}. Stateless.
+ * Applies quota limits to the namespaces that an operation has enlarged, from feature level 6 on. Growth is measured from the baseline
+ * in {@link NamespaceShares}: the size that a namespace had when the cluster's quota became nearly full. Stateless.
  *
- * <p>With a quota of 64 MiB, a namespace that is no larger than its baseline can write up to a use of 68 MiB, one with
- * up to 1 MiB of growth up to 66 MiB, and any other up to 64 MiB. The allowance for small growth applies only if the
- * other namespaces together, or leases without instances, take more than 1/64 of the quota. A single namespace can fill
- * the whole quota. The baselines are forgotten when the use falls below 15/16 of the quota again.
+ * <p>For example, with a quota of 64 MiB, a namespace that is no larger than its baseline can write until the registry uses 68 MiB. If
+ * it has grown by up to 1 MiB, that limit is 66 MiB, and otherwise 64 MiB. The allowance for small growth applies only if the other
+ * namespaces together, or leases without instances, take more than 1/64 of the quota. A single namespace can fill the whole quota. The
+ * baselines are forgotten when the use falls below 15/16 of the quota again.
  */
 final class NamespaceGate {
     private NamespaceGate() {}
@@ -34,7 +34,8 @@ final class NamespaceGate {
             long size = draft.catalog.namespaces().of(namespace);
             if (!own.isNone() && size > own.bytes()) {
                 Allowance allowance = QuotaGate.allowance(draft.base(), draft.command());
-                // Exempt the allowance RESERVE: a health check result must be stored, however small the reserve is.
+                // Do not limit writes that may use the whole reserve: a health check result must be stored, however
+                // small the namespace's reserve is.
                 if (allowance != Allowance.RESERVE && size > allowance.limit(own)) {
                     throw Rejection.namespaceQuota(
                             namespace, own, draft.base().catalog().namespaces().of(namespace));
@@ -44,9 +45,10 @@ final class NamespaceGate {
     }
 
     /**
-     * Returns how far new data may exceed a full quota. A namespace may grow back to its baseline, and modestly beyond
-     * it unless it is alone in the registry. Modest growth gets a smaller part of the reserve, so that a leak into many
-     * namespaces leaves room for replacements, leases and locks.
+     * Returns how much of the reserve above a full quota an operation that adds data may use. A namespace may use half of it to grow
+     * back to its baseline (its size when the quota became nearly full). For modest growth beyond that it may use a quarter, unless the
+     * registry contains little else. The part is smaller so that a leak into many namespaces leaves room for replaced instances, leases
+     * and locks.
      */
     static Allowance allowanceForGrowth(Draft draft, Quota quota) {
         if (draft.base().featureLevel() < NamespaceShares.FEATURE_LEVEL) {
@@ -83,7 +85,10 @@ final class NamespaceGate {
         return draft.catalog.namespaces().of(namespace) - baseline(draft).of(namespace);
     }
 
-    /** Returns the baseline after the operation. It stays the same as long as the registry is crowded. */
+    /**
+     * Returns the baseline to store after the operation: the namespace sizes from when the quota became nearly full. It stays the same
+     * while the quota is nearly full, and is empty otherwise.
+     */
     static NamespaceSizes nextBaseline(Draft draft) {
         return draft.base().featureLevel() >= NamespaceShares.FEATURE_LEVEL && draft.quota.isCrowded(draft.usedBytes())
                 ? baseline(draft)

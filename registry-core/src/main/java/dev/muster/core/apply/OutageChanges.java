@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Keeps the {@link Outages} in step with the events of an operation. Stateless. */
+/**
+ * Updates the {@link Outages}, the records of services that have lost their last serving instance, from the events of an operation.
+ * Stateless.
+ */
 final class OutageChanges {
     private OutageChanges() {}
 
@@ -39,7 +42,10 @@ final class OutageChanges {
         draft.outages = draft.outages.limitedTo(draft.quota.outageBytes());
     }
 
-    /** Forgets the deregistrations during maintenance that an operator has confirmed afterwards. */
+    /**
+     * Removes the outages that a deregistration during maintenance has caused, if an operator has since confirmed that this maintenance
+     * may leave services without a serving instance.
+     */
     static void forgetConfirmed(Draft draft) {
         for (Outage outage : draft.outages.all()) {
             if (outage.isDeparture()) {
@@ -55,7 +61,8 @@ final class OutageChanges {
      * Whether the event starts an outage. The loss of the last local instance counts even while mirrored copies serve,
      * because their mirror can withdraw them without a further loss.
      *
-     * @param servesItself the services that were searched already; one operation can remove many instances of each
+     * @param servesItself caches for each service whether a local instance serves, because one operation can remove many instances of a
+     *     service
      */
     private static boolean begins(
             Draft draft, InstanceName key, EventDraft event, Map<ServiceName, Boolean> servesItself) {
@@ -75,8 +82,9 @@ final class OutageChanges {
     }
 
     /**
-     * Whether the event deregisters an instance during unconfirmed maintenance. Maintenance of the service itself needs
-     * no confirmation. Instances that registered during the maintenance do not count, because they have never served.
+     * Whether the event deregisters an instance during unconfirmed maintenance: maintenance for which no operator has accepted that it
+     * may leave a service without a serving instance. Maintenance of the service itself needs no confirmation. Instances that
+     * registered during the maintenance do not count, because they have never served.
      */
     private static boolean leavesUnconfirmedMaintenance(Draft draft, EventDraft event) {
         InstanceRecord removed = event.pastInstance();

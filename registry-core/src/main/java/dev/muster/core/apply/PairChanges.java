@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * so that the next process of the owner can append the AFTER. The grace period is an ordinary lease. When it expires,
  * the registry appends INTERRUPTED. Stateless.
  *
- * <p>A late AFTER is refused, so that the log never has two outcomes for one pair. A deadline for each pair would be a
- * second mechanism beside leases.
+ * <p>An AFTER that arrives after INTERRUPTED is refused, so that the log never has two outcomes for one pair. The grace period is a
+ * lease because a deadline for each pair would need a second expiry mechanism.
  */
 final class PairChanges {
     private PairChanges() {}

@@ -25,7 +25,7 @@ import java.util.Map;
  * sessions and for the programs of the registry itself, so that leaked locks or leases cannot lock an operator out.
  * Stateless.
  *
- * <p>A write that is always accepted still stores its result, also beyond the reserve: one for each session.
+ * <p>Each session can always store the result of one write, even when the reserve is exhausted.
  */
 final class QuotaGate {
     /**
@@ -75,7 +75,10 @@ final class QuotaGate {
         }
     }
 
-    /** Returns the advice in a refusal. The allowance shows whether the caller is refused for its own growth. */
+    /**
+     * Returns the advice for the message of a refusal. It depends on the allowance, which shows whether the cause is the growth of the
+     * caller's namespace, a leak of the caller, or growth elsewhere.
+     */
     private static String advice(Draft draft, Allowance allowance) {
         String remove = "remove what is not needed ('muster quota get' names the largest services)";
         if (draft.base().featureLevel() < NamespaceShares.FEATURE_LEVEL) {
@@ -155,8 +158,8 @@ final class QuotaGate {
     }
 
     /**
-     * Returns the allowance of a registration. An instance that comes back may use half of the reserve. An unregistered
-     * instance counts as coming back if it names its incarnation or has a tombstone.
+     * Returns how far a registration may exceed the quota. The restart of a known instance may use half of the reserve. An instance
+     * that is not registered counts as known if the request contains its previous incarnation, or if it has a tombstone.
      */
     private static Allowance allowance(RegistryState state, Registration request) {
         InstanceName key = RequestedInstance.of(request.getInstance()).name();

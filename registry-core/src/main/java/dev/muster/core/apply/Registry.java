@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A command passes three steps:
  * <ol>
  * <li>{@link TermGate} accepts only commands of the current term, so that a deposed leader changes nothing.
- * <li>{@link SessionGate} accepts only the next write of a session. For a repeated write it returns the stored result,
- * and the write is not executed again. {@link RequestKeyGate} and {@link AutomaticKeyGate} do the same for writes
- * outside of sessions that have a key.
+ * <li>{@link SessionGate} accepts only the next write of a session. For a repeated write it returns the stored result, and the write is
+ * not executed again. {@link RequestKeyGate} and {@link AutomaticKeyGate} do the same for writes outside of sessions that have an
+ * idempotency key.
  * <li>The operation runs on a {@link Draft}. If it changes something, it emits events, and there is a new revision. If
  * it is rejected, also by the {@link QuotaGate}, its changes are discarded, and only its result is stored in the session.
  * </ol>
@@ -96,8 +96,8 @@ public final class Registry {
     }
 
     /**
-     * Returns the refusal that the operation of a client would get from a quota that is not in the state; null if there is none. Ignores
-     * terms and sequences, and changes nothing.
+     * Returns the error with which the given quota would refuse a client's operation; null if it would not. The leader uses this to
+     * enforce a quota that is not part of the state. Ignores terms and sequence numbers, and changes nothing.
      */
     public static @Nullable Error quotaRefusal(RegistryState state, Command command, Quota quota) {
         try {

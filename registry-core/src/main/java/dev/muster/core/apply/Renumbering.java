@@ -19,14 +19,14 @@ import java.util.TreeSet;
  * (see {@code EpochPosition}). Afterwards no later revision collides with the id of a lease or is older than an
  * incarnation.
  *
- * <p>Numbers below the first revision stay. Leases with a higher id get a free lower one, and higher revisions of instances become
- * the first revision. Each service counts as changed in it, so that its index for Consul rises. Removals and expiry budgets are
- * forgotten. Events and ledgers keep the numbers of their own epoch.
+ * <p>Lease ids and revisions below the first revision stay. Leases with a higher id get a free lower one, and higher revisions of
+ * instances become the first revision. Each service counts as changed in the first revision, so that its index in the Consul API rises.
+ * Tombstones and expiry budgets are forgotten. Events and ledgers keep the numbers of their own epoch.
  *
  * <p>Used for one {@link Draft} without sessions. Not thread-safe.
  *
- * <p>Revisions have to be able to fall: the index of Consul leaves room for 10^12, so revisions from a clock that is
- * never reset would be limited to 1,300 a second.
+ * <p>A restore has to be able to lower the revision, because the index of the Consul API has room for only 10^12 revisions in each
+ * epoch. If revisions came from a clock that is never reset, that range would allow only 1,300 a second.
  */
 final class Renumbering {
     private final Draft draft;

@@ -9,19 +9,19 @@ import dev.muster.v1.Reason;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ensures that a write outside of sessions is executed once, although its caller repeats it with the same key.
+ * Ensures that a write outside of sessions is executed once, although its caller repeats it with the same idempotency key.
  *
  * <p>A rejected write has changed nothing, so its result is not stored, and the next attempt is executed. Stateless.
  *
- * <p>The results are in the state, because callers repeat a request just when a node is lost. A session for each HTTP
- * client would need somebody to renew it.
+ * <p>The results are part of the replicated state, because callers retry precisely when a node has failed. HTTP clients do not use
+ * sessions for this purpose, because somebody would have to renew each session.
  *
  * <p>The results have a budget of their own, outside of quota and reserve: the newest 10,000, however full the quota
  * is. They take about 6 MiB with UUIDs as keys, and about 29 MiB with the longest keys and the largest batches. They
  * count as data in the memory budget of a node.
  *
- * <p>This gate cannot tell a forgotten key from a new one. Results contain no secrets: a client creates each token, and
- * sends only the hash.
+ * <p>This gate cannot tell a key whose result was evicted from a new key, and executes the write in both cases. Stored results contain
+ * no secrets, because a client creates each access token itself and sends only the hash.
  */
 final class RequestKeyGate {
     private RequestKeyGate() {}

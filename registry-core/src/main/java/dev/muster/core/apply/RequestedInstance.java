@@ -92,8 +92,8 @@ final class RequestedInstance {
     }
 
     /**
-     * Returns the status to register. A caller that writes back what it has read during maintenance or a suspicion does
-     * not mean to set the displayed status, so the own status is used.
+     * Returns the status to register. A caller may write back an instance that it has read while maintenance showed it as DRAINING, or
+     * crash detection as DOWN. It does not mean to set that status, so the instance's own status from the overrides is used.
      */
     private static Status status(Instance instance, Validation rules) {
         Overrides read = instance.getOverrides();

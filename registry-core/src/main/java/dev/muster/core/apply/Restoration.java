@@ -18,7 +18,7 @@ import dev.muster.v1.Restore;
  * executed after the backup. The key sets that they held are lost. Their leases remain for one full TTL and belong to no session,
  * so that the instances stay registered until their processes register again or had the time to do so.
  *
- * <p>From feature level 4 on, the epoch begins at an {@link EpochPosition} from the clock, and {@code Locks} end. Stateless.
+ * <p>From feature level 4 on, the epoch begins at an {@link EpochPosition} from the clock, and all locks end. Stateless.
  *
  * <p>The cluster chooses the id of the epoch, because one from the restoring tool would have to be carried between
  * machines. The feature level of the backup stays, because an older backup is the way back to an older release.
@@ -29,9 +29,9 @@ import dev.muster.v1.Restore;
  * after August 2049 or behind the start of the backup's epoch, the restore continues with the next ordinal, as below
  * level 4.
  *
- * <p>A lease of the backup ends at the restore, unless it has an instance, or an event that its client has begun and
- * not ended. The pause of locks begins when the restored cluster has a leader, and again with each new leader until it
- * has passed once.
+ * <p>A lease of the backup ends at the restore, unless it has an instance, or an event that its client has begun and not ended. The
+ * pause in which no lock is granted begins when the restored cluster has a leader, and again with each new leader until it has passed
+ * once.
  */
 final class Restoration {
     private Restoration() {}
@@ -46,7 +46,8 @@ final class Restoration {
         for (Lease lease : base.leases().all()) {
             draft.leases = draft.leases.with(new Lease(lease.id(), lease.ttlMillis(), 0, 0, lease.owner()));
         }
-        // Keep this wording at every feature level: clients up to 0.4.0 parse the origin of their cluster from it.
+        // Keep this wording at every feature level: clients up to 0.4.0 parse it to learn from which cluster this one
+        // was restored.
         String cause = "epoch " + first.ordinal() + " begins with revision " + base.revision() + " of epoch "
                 + base.epochOrdinal() + " of cluster " + base.clusterId() + "; sessions that ended with that: "
                 + base.sessions().size();
@@ -72,8 +73,8 @@ final class Restoration {
     }
 
     /**
-     * Ends the leases without instances or open pairs, because a holder that can renew its lease believes that it still
-     * has its lock. This includes a lease whose lock was registered only after the backup.
+     * Ends the leases without instances or open pairs. Such a lease may have carried a lock, which the restore has removed or which was
+     * registered only after the backup. As long as the holder could renew the lease, it would believe that it still has the lock.
      */
     private static void endUnusedLeases(Draft draft) {
         for (Lease lease : draft.leases.all()) {

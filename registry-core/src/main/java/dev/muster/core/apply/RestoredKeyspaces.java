@@ -7,8 +7,9 @@ import dev.muster.core.keyspace.Uint128;
 import dev.muster.v1.EventType;
 
 /**
- * Continues the keyspaces with a rate after a restore. Their ceilings stay, so nothing is issued until the margin for
- * clock skew has passed: an issued number above the ceiling would be unknown to the next restore. Stateless.
+ * Reopens the keyspaces with a rate after a restore, where that is safe. Each skips to the value that its {@code Ceiling} will reach
+ * after the margin for clock skew. The ceiling itself is not lifted, because the next restore would not know about numbers that were
+ * issued above it. So the keyspace issues nothing until that margin has passed. Stateless.
  */
 final class RestoredKeyspaces {
     private RestoredKeyspaces() {}

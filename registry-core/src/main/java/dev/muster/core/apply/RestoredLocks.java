@@ -18,10 +18,10 @@ import dev.muster.v1.EventType;
  * restore. This pause is a lease that nobody renews. The leader measures it like any other: on its monotonic clock, and in full
  * again in each term. Stateless.
  *
- * <p>The pause does not use the clock of the state, which would jump with that of a new leader. The longest ttl in the
- * backup is no measure for the pause: later locks are unknown, and one long lock would block all. The minimum pause of
- * 3 s covers the skew between two clocks. The refusal is CONFLICT, after which waiters of all releases try again; after
- * UNAVAILABLE they would leave a node that works.
+ * <p>The pause is not measured on the registry's clock, which can jump when the leader changes. Its length is not the longest TTL in
+ * the backup either: locks from after the backup are unknown, and one long TTL would block all locks. The minimum pause of 3 s covers
+ * the skew between two clocks. During the pause, requests for locks fail with CONFLICT, after which waiting clients of all releases
+ * retry; after UNAVAILABLE they would leave a node that works.
  */
 final class RestoredLocks {
 
@@ -47,7 +47,7 @@ final class RestoredLocks {
         return locks;
     }
 
-    /** Begins the pause. 0 stands for the default length. */
+    /** Begins the pause in which no lock is granted. A length of 0 selects the default. */
     static void pause(Draft draft, int millis) {
         int length = millis == 0 ? Limits.DEFAULT_LOCK_PAUSE_MILLIS : millis;
         draft.leases = draft.leases.with(new Lease(Locks.PAUSE_LEASE, length, 0, 0, PAUSE_OWNER));

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Ensures that each write of a session is executed exactly once and in order, even if the client sends it repeatedly.
  *
- * <p>A write that the gate rejects is not executed, does not use up its sequence, and its result is not stored. The
- * result of every other write is stored until the client acknowledges it, even if the operation is rejected. Stateless.
+ * <p>A write that the gate rejects is not executed, does not use up its sequence number, and its result is not stored. The result of
+ * every other write is stored until the client acknowledges it, even if the operation is rejected. Stateless.
  *
  * <p>A repeated write is recognized by a digest of the bytes of its operation. The digest is in the state, so its
  * computation must never change.

@@ -25,10 +25,11 @@ import java.util.Set;
  * <p>A suspicion can be wrong. So after each command, no service has more suspected instances than serving ones: at least half of the
  * instances that would serve without suspicions do serve. One of them has to be an instance that callers can rely on.
  *
- * <p>Suspicions are lifted in the revision of the change that requires it. The limit counts the whole service, whatever
- * the zones and selectors of callers are. A drain, maintenance, a status that somebody sets, and a new process with the
- * same id also end a suspicion. Checkers ignore instances with a lease, so no {@code remove-after} follows. An instance
- * that is suspected in a backup stays so after the restore, until its client registers it again or its lease ends.
+ * <p>If a change would break this limit, suspicions are lifted in the same revision. The limit counts the whole service, whatever the
+ * zones and selectors of callers are. A drain, maintenance, a status that somebody sets, and a new process with the same id also end a
+ * suspicion. Checkers ignore instances with a lease, so the status DOWN does not make a checker remove the instance
+ * ({@code remove-after}). An instance that is suspected in a backup stays so after the restore, until its client registers it again or
+ * its lease ends.
  */
 final class SuspicionChanges {
     /**
@@ -90,7 +91,8 @@ final class SuspicionChanges {
         }
         Set<ServiceName> services = draft.changedServices();
         if (draft.command().hasExpireLeases()) {
-            // Check all services with suspects, because the event of a held lease names no service.
+            // Check all services with suspected instances: the command may have held an expired lease, whose instances
+            // then no longer count as reliable, and the event about a held lease names no service.
             draft.catalog.suspects().all().forEach(suspect -> services.add(suspect.service()));
         }
         for (ServiceName service : services) {

@@ -8,7 +8,7 @@ import dev.muster.v1.Past;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data that an event changes, as it was before. It becomes the {@link Past} of the event. Immutable.
+ * The values from before an event, which are needed to undo it. They are stored as the {@link Past} of the event. Immutable.
  *
  * @param serviceRevision the revision of the service before the change, 0 if it had none
  * @param instance the instance before the change, null if it was not registered

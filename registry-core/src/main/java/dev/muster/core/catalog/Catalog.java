@@ -277,7 +277,7 @@ public final class Catalog {
         return with(before, before.with(budget), byLease, suspects, removals, instanceCount, instanceSum, tombstoneSum);
     }
 
-    /** Sets the revision of an existing service. For reading a snapshot, and for a restore. */
+    /** Sets the revision of an existing service. Used when a snapshot is read, and by a restore. */
     public Catalog withServiceRevision(ServiceName name, long revision) {
         ServiceEntry before = serviceOrEmpty(name);
         return with(
@@ -291,7 +291,7 @@ public final class Catalog {
                 tombstoneSum);
     }
 
-    /** Sets the compacted revision. For reading a snapshot, and for a restore. */
+    /** Sets the compacted revision, up to which tombstones may be missing. Used when a snapshot is read, and by a restore. */
     public Catalog withCompactedRevision(long revision) {
         return new Catalog(
                 services,

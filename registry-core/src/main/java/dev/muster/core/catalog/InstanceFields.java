@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * The fields of a stored {@link Instance} that the registry needs, and the offsets of the others. A starting node reads
  * all its instances, and parsing them completely would take several times as long.
  *
- * <p>Only an instance that was stored at feature level 1 can have another encoding than that of
- * {@link Fingerprint#encode}. Such an instance is parsed, and has no common part. The object refers to the given array
- * and is valid only while the array is unchanged.
+ * <p>Only an instance that was stored at feature level 1 can have another encoding than that of {@link Fingerprint#encode}. Such an
+ * instance is parsed, and cannot share its encoded version and metadata (the common part) with other instances. The object refers to
+ * the given array and is valid only while the array is unchanged.
  */
 final class InstanceFields {
     private final byte[] bytes;
@@ -159,7 +159,7 @@ final class InstanceFields {
         return Fingerprint.of(bytes, from, to);
     }
 
-    /** The offset of the common part in the encoding. */
+    /** The offset in the encoding at which the version and the metadata begin. Instances of a service can share these bytes. */
     int commonFrom() {
         return commonFrom - from;
     }
@@ -169,12 +169,12 @@ final class InstanceFields {
         return Arrays.copyOfRange(bytes, commonFrom, commonTo);
     }
 
-    /** Whether the common part consists of these bytes. */
+    /** Whether the encoded version and metadata equal these bytes. */
     boolean hasCommon(byte[] common) {
         return Arrays.equals(bytes, commonFrom, commonTo, common, 0, common.length);
     }
 
-    /** The encoding without the common part. */
+    /** The encoding without the version and the metadata. */
     byte[] own() {
         int head = commonFrom - from;
         byte[] own = new byte[head + to - commonTo];

@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the values of an encoded {@link Instance} in one pass, if the encoding is canonical.
  *
- * <p>An encoding is canonical if {@link Fingerprint#encode} would write the same bytes: the fields are in order, each
- * occurs once, default values are omitted, numbers have their shortest form, and metadata is sorted by key. Clients and
- * nodes send canonical encodings. The reader may reject one, for example if it contains fields that only the registry
- * sets, but never accepts another one. It does not check whether the instance is valid. Not thread-safe.
+ * <p>An encoding is canonical if {@link Fingerprint#encode} would write the same bytes: the fields are in order, each occurs once,
+ * default values are omitted, numbers have their shortest form, and metadata is sorted by key. Clients and nodes send canonical
+ * encodings. The reader may reject a canonical encoding, for example if it contains fields that only the registry sets, but never
+ * accepts a non-canonical one. It does not check whether the instance is valid. Not thread-safe.
  */
 public final class InstanceReader {
     private static final int METADATA_KEY = 1;

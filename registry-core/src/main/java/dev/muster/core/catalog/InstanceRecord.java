@@ -30,15 +30,15 @@ import org.jspecify.annotations.Nullable;
  * bytes of version and metadata are stored separately, because many instances of a service have the same ones and can
  * share one array: see {@link #shareWith}.
  *
- * <p>One table of all metadata would have to be counted or swept, and compression saves less and slows lookups down. In
- * a service with two releases, sharing may be missed until the next snapshot is read.
+ * <p>Rejected: one table of all metadata (it would need reference counts or garbage collection); compression (it saves less and slows
+ * lookups down). While a service runs two versions, instances with equal bytes may not share them until a snapshot is next read.
  *
  * <p>Immutable from the time it is in the catalog, thus thread-safe.
  */
 public final class InstanceRecord {
     /** The encoding without the common part, which is version and metadata. */
     private final byte[] own;
-    /** The offset of the common part in the encoding. With a type of 16 bits the object fits into 64 bytes. */
+    /** The offset of the version and the metadata in the encoding. It is a 16-bit char, so that the object fits into 64 bytes. */
     private final char commonFrom;
 
     private byte[] common;
@@ -156,7 +156,10 @@ public final class InstanceRecord {
         }
     }
 
-    /** Parses the instance as it would be without maintenance. A caller that writes values back starts from this one. */
+    /**
+     * Parses the instance as it would be without maintenance. Callers that modify an instance and write it back should start from this
+     * result.
+     */
     public Instance withoutMaintenance() {
         Instance instance = toInstance();
         Overrides overrides = instance.getOverrides();

@@ -17,7 +17,8 @@ import java.util.Map;
  * @param unknownField the number of a field that this version does not know, 0 for none
  * @param status the number of the status, which may be unknown
  * @param hasRegistryFields whether the instance contains fields that only the registry sets
- * @param hasOverrides whether the overrides are one of these, which are unknown below feature level 5
+ * @param hasOverrides whether it contains overrides, one of the fields that only the registry sets; that field is unknown below feature
+ *     level 5
  */
 public record InstanceValues(
         int unknownField,

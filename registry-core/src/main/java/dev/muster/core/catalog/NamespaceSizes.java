@@ -43,7 +43,8 @@ public final class NamespaceSizes {
             return this;
         }
         long size = of(namespace) + bytes;
-        // The language specifies String.hashCode, so it is the same on all nodes, and the string caches it.
+        // String.hashCode is safe in the fingerprint, because the language specifies it, so it is the same on all
+        // nodes. It is also fast, because the string caches it.
         return new NamespaceSizes(
                 size == 0 ? sizes.remove(namespace) : sizes.put(namespace, size),
                 sum + bytes * (2L * namespace.hashCode() + 1));

@@ -7,8 +7,8 @@ import dev.muster.core.name.InstanceName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers a removed instance. It fences older processes of the same key, and a resumed watch reports the removal.
- * Immutable.
+ * The record of a removed instance. It lets the registry reject older incarnations of the instance, and lets a resumed watch report the
+ * removal. Immutable.
  *
  * @param id the id of the instance within the service
  * @param incarnation the last incarnation of the instance

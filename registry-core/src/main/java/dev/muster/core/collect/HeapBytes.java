@@ -2,19 +2,20 @@
 package dev.muster.core.collect;
 
 /**
- * Upper bounds for the heap that small objects take, on a JVM with compressed references. The parts of the state add them up to their
- * estimates. From feature level 5 on these decide what the quota admits, so a change of any size needs a new level. Stateless.
+ * Upper bounds for the heap that small objects take, on a JVM with compressed references. Each part of the state estimates its size by
+ * adding them up. From feature level 5 on, these estimates decide what the quota admits, so changing any of these values needs a new
+ * feature level. Stateless.
  */
 public final class HeapBytes {
     /** The header of an array, and its padding. */
     public static final int ARRAY = 24;
 
-    /** An entry of an {@link OrderedMap}, including its share of the one tree path that a map may hold in two versions. */
+    /** An entry of an {@link OrderedMap}. Includes a margin, because a map may retain an old copy of one path of its tree. */
     public static final int MAP_ENTRY = 48;
 
     /**
-     * An {@link OrderedMap} without its entries, including the part of a duplicated tree path that {@link #MAP_ENTRY}
-     * does not cover in a small map.
+     * An {@link OrderedMap} without its entries. Includes a margin for the old copy of one tree path that a map may retain, because in
+     * a small map the margins in {@link #MAP_ENTRY} do not cover that path.
      */
     public static final int MAP = 96;
 

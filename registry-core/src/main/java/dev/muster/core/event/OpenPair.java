@@ -7,7 +7,8 @@ import dev.muster.core.name.InstanceName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pair of events that has a BEFORE but no end yet. Immutable.
+ * A pair of client events whose opening event (BEFORE) is in the log, but whose closing event (AFTER or INTERRUPTED) is not yet.
+ * Immutable.
  *
  * @param name the name of the pair
  * @param beforeSequence the sequence of its BEFORE event

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The loss that has left a service without a serving instance. Immutable.
+ * The record that a service has no serving instance left, with the instance whose loss has caused that. Immutable.
  *
  * @param encoded a short form of the event about the loss
  */
@@ -28,7 +28,10 @@ public record Outage(InstanceName instance, long timeMillis, ByteString encoded)
                 InstanceName.of(loss.getKey()), loss.getTimeMillis(), ByteString.copyFrom(Fingerprint.encode(loss)));
     }
 
-    /** Parses the event. Of the instance it has only hosts, zone, version, and the owner of a copy. */
+    /**
+     * Parses the event about the loss. Of the lost instance it contains only the hosts, the zone, the version and, for a mirrored copy,
+     * the mirror that owned it.
+     */
     public Event toEvent() {
         try {
             return Event.parseFrom(encoded);
@@ -37,7 +40,10 @@ public record Outage(InstanceName instance, long timeMillis, ByteString encoded)
         }
     }
 
-    /** Whether the instance has deregistered during maintenance that nobody had confirmed. */
+    /**
+     * Whether the outage was caused by a deregistration during maintenance, and not by a failure. This is recorded only if no operator
+     * had confirmed that the maintenance may leave a service without a serving instance.
+     */
     public boolean isDeparture() {
         Event event = toEvent();
         return event.getType() == EventType.EVENT_TYPE_INSTANCE_DEREGISTERED && !event.getCheckFailed();

@@ -11,8 +11,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * At most one {@link Outage} for each service. Nodes derive all other losses from the events of a day, but a dead service has to stay
- * known after its events are gone. Immutable, thus thread-safe.
+ * The services that have lost their last serving instance, with one {@link Outage} each. Nodes derive all other lost instances from the
+ * events of the last day. Outages are stored in the state, because they have to stay known after their events are evicted. Immutable,
+ * thus thread-safe.
  */
 public final class Outages {
     public static final int FEATURE_LEVEL = FeatureLevels.LASTING_LOSSES;

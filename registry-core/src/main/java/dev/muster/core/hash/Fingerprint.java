@@ -19,7 +19,10 @@ import java.nio.charset.StandardCharsets;
 public final class Fingerprint {
     private static final HashFunction FARM = Hashing.farmHashFingerprint64();
 
-    /** Two odd constants. They make the result depend on the order of the numbers, and on numbers that are zero. */
+    /**
+     * The first of two odd constants with which numbers are mixed. They make the result depend on the order of the numbers, and on
+     * numbers that are zero.
+     */
     private static final long MULTIPLIER = 0x9fb21c651e98df25L;
 
     private static final long INCREMENT = 0x9e3779b97f4a7c15L;

@@ -7,8 +7,8 @@ import java.nio.LongBuffer;
 import java.util.Optional;
 
 /**
- * Encodes the position of a client as a token: a format byte, numbers and a checksum. Clients treat tokens as opaque bytes.
- * The checksum detects a token that is truncated, changed or meant for something else. Stateless.
+ * Encodes a client's position in a sequence of changes or events as a token: a format byte, numbers and a checksum. Clients treat
+ * tokens as opaque bytes. The checksum detects a token that is truncated, changed or meant for something else. Stateless.
  */
 public final class OpaqueToken {
     private static final byte FORMAT = 1;

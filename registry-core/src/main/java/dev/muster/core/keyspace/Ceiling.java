@@ -7,8 +7,8 @@ import dev.muster.core.hash.Fingerprint;
  * The rising upper bound for the numbers of a keyspace with a rate. It depends only on the time, and not on what was
  * issued. All backups therefore agree on it, whichever is restored, however often, and in whichever order. Immutable.
  *
- * <p>The times are those of the leader's stamps. The registry's clock is unsuitable: it lags after an idle period, and
- * never recovers from a leader whose clock was ahead.
+ * <p>All times are the leader's timestamps in the commands. The registry's clock is unsuitable: it lags after an idle period, and never
+ * recovers from a leader whose clock was ahead.
  *
  * @param base the ceiling up to {@code sinceMillis}
  * @param sinceMillis when the ceiling begins to rise
@@ -60,8 +60,8 @@ public record Ceiling(Uint128 base, long sinceMillis, long rate, long burst) {
     }
 
     /**
-     * Returns a ceiling that is at least one burst above the high-water mark. It is never below this one, because a
-     * cluster from an older backup may still issue under this one. The added 1 covers the rounding.
+     * Returns a ceiling that is at least one burst above the high-water mark. It is never below this one, because a cluster from an
+     * older backup may still issue under this one. The added 1 makes up for the fraction that {@link #at} rounds down.
      */
     Ceiling lifted(Uint128 mark, long nowMillis, long newRate, long newBurst) {
         return new Ceiling(at(nowMillis).plus(1).max(mark.plus(newBurst)), nowMillis, newRate, newBurst);

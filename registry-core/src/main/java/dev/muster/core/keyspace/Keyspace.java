@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A sequence of numbers that are issued once, and the ledger with the status of each issued number.
  *
- * <p>Every number from the start to the high-water mark has exactly one status, and the counts add up to these numbers.
- * The high-water mark never falls, so no number is issued twice. This includes returned numbers and those of an owner
- * that died before it reported which ones it used. The ledger finds a range by its last number. The oldest settled
- * ranges are replaced by their counts. Immutable over persistent maps, thus thread-safe.
+ * <p>Every number from the start to the high-water mark has exactly one status, and the counts add up to these numbers. The high-water
+ * mark never falls, so no number is issued twice. This includes returned numbers and those of an owner that died before it reported
+ * which ones it used. The ledger finds a range by its last number. Of the oldest settled ranges (those that no session holds), only the
+ * count of numbers in each status is kept. Immutable over persistent maps, thus thread-safe.
  */
 public final class Keyspace {
     private final KeyspaceSpec spec;
@@ -36,12 +36,12 @@ public final class Keyspace {
         return new Keyspace(spec, epochId, spec.start(), Ledger.EMPTY);
     }
 
-    /** Creates a narrow keyspace that is closed in the given epoch, because it belongs to another one. */
+    /** Creates a keyspace without an epoch field that starts closed in the given epoch. It is closed by assigning it another epoch id. */
     public static Keyspace createClosed(KeyspaceSpec spec, long epochId) {
         return create(spec, ~epochId);
     }
 
-    /** Creates a stored keyspace. The caller adds the ranges of the ledger with {@link #with}. */
+    /** Recreates a keyspace from stored values, as in a snapshot. The caller adds the ranges of the ledger with {@link #with}. */
     public static Keyspace stored(KeyspaceSpec spec, long epochId, Uint128 next, NumberCounts summarised) {
         return new Keyspace(spec, epochId, next, Ledger.EMPTY.summarised(summarised));
     }
@@ -56,7 +56,7 @@ public final class Keyspace {
         return definition + HeapBytes.MAP_ENTRY + HeapBytes.name(spec.name()) + 3 * HeapBytes.MAP + ledger.heapBytes();
     }
 
-    /** The part of {@link #heapBytes} that the settled ranges take. */
+    /** The part of {@link #heapBytes} that the settled ranges take: those that no session holds. */
     long settledBytes() {
         return ledger.settledBytes();
     }
@@ -86,7 +86,10 @@ public final class Keyspace {
         return next.distanceTo(ceiling == null ? end : end.min(ceiling.at(nowMillis)));
     }
 
-    /** The number with which a restore at this time continues; null without a rate, or beyond the maximum. */
+    /**
+     * The number from which the keyspace would continue if it were restored at this time. Null if it has no rate, or if that number is
+     * above its maximum.
+     */
     public @Nullable Uint128 safePoint(long nowMillis) {
         Ceiling ceiling = spec.ceiling();
         Uint128 point = ceiling == null ? null : next.max(ceiling.safePoint(nowMillis));
@@ -108,7 +111,7 @@ public final class Keyspace {
         return ledger.held().size();
     }
 
-    /** The number of settled ranges in the ledger. */
+    /** The number of ranges in the ledger that no session holds. */
     public int settledCount() {
         return ledger.settled().size();
     }
@@ -293,7 +296,10 @@ public final class Keyspace {
         return new Keyspace(spec, epochId, next, rest.with(last, returned));
     }
 
-    /** Replaces the oldest settled ranges by their counts until at most {@code limit} are left. */
+    /**
+     * Removes the oldest ranges that no session holds from the ledger, until at most {@code limit} of them are left. Their numbers stay
+     * in the counts by status.
+     */
     public Keyspace summarise(int limit) {
         return new Keyspace(spec, epochId, next, ledger.summarise(limit));
     }

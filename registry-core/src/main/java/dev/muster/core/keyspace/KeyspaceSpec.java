@@ -37,7 +37,10 @@ public record KeyspaceSpec(
         this(name, width, start, max, max, false, null, false);
     }
 
-    /** Returns one of several disjoint parts of the range, counted from 1. Both default starts, 0 and 1, give the same boundaries. */
+    /**
+     * Returns the definition for part number {@code part}, counted from 1, of a range that is divided into {@code parts} disjoint
+     * parts. The boundaries are the same whether the range starts at 0 or at 1, the two default starts.
+     */
     public KeyspaceSpec share(int part, int parts) {
         Uint128 origin = start.max(Uint128.of(1));
         Uint128 size = max.plus(1).minus(origin);
@@ -90,7 +93,7 @@ public record KeyspaceSpec(
         return hasEpochField(width);
     }
 
-    /** The epoch field of the epoch, 0 if the keyspace has none. */
+    /** The upper bits that all numbers of this keyspace have in the given epoch; 0 if the keyspace has no epoch field. */
     long epochField(long epochId) {
         return hasEpochField() ? epochId >>> (2 * Long.SIZE - width) : 0;
     }

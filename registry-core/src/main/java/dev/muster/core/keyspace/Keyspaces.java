@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /** All keyspaces by name. Immutable, thus thread-safe. */
 public final class Keyspaces {
     /**
-     * The feature level that introduces rates, reserves, shares and changes of keyspaces. From this level on, settled
-     * ranges count as history.
+     * The feature level that introduces rates, reserves, shares and changes of keyspaces. From this level on, the ledger ranges that no
+     * session holds do not count against the quota, and are trimmed to make room instead.
      */
     public static final int FEATURE_LEVEL = FeatureLevels.KEYSPACE_CHANGES;
 
@@ -121,7 +121,10 @@ public final class Keyspaces {
         return sums.heapBytes() - historyBytes(featureLevel);
     }
 
-    /** The heap of the settled ranges that counts as history, which is trimmed to make room for other data. */
+    /**
+     * The heap of the ledger ranges that no session holds; 0 below {@link #FEATURE_LEVEL}. It does not count against the quota, because
+     * these ranges are trimmed to make room for other data.
+     */
     public long historyBytes(int featureLevel) {
         return featureLevel < FEATURE_LEVEL ? 0 : sums.settledBytes();
     }

@@ -33,7 +33,7 @@ record Ledger(
     static final Ledger EMPTY = new Ledger(
             OrderedMap.empty(), OrderedMap.empty(), OrderedMap.empty(), NumberCounts.NONE, NumberCounts.NONE, 0, 0, 0);
 
-    /** Sets the counts of an empty ledger. */
+    /** Returns an empty ledger with these counts of numbers whose ranges were removed earlier. Call it only on an empty ledger. */
     Ledger summarised(NumberCounts counts) {
         return new Ledger(held, settled, owners, counts, counts, sum, heapBytes, settledBytes);
     }

@@ -7,13 +7,13 @@
  * expired session as lost. Without a reserve, the Java client therefore uses a set only while its session is certainly
  * alive. A reserve is taken outside the session, and counts as issued at once.
  *
- * <p>After a restore {@code core.keyspace.Keyspace#recover} closes narrow keyspaces until
- * {@code KeyspaceLifeCycle#resume}. A keyspace with a rate stays below its {@code Ceiling}, which depends only on the
- * leader's time stamp, so all backups agree on it. {@code RestoredKeyspaces#continueAll} moves the mark to the ceiling
- * of 5 s later. The ceiling itself stays, so the next restore is safe, too. No change lowers a mark or a ceiling.
+ * <p>After a restore {@code core.keyspace.Keyspace#recover} closes the keyspaces without an epoch field until
+ * {@code KeyspaceLifeCycle#resume}. A keyspace with a rate stays below its {@code Ceiling}, which depends only on the leader's time
+ * stamp, so all backups agree on it. {@code RestoredKeyspaces#continueAll} moves the high-water mark to the value that the ceiling will
+ * have 5 s later. The ceiling itself stays, so the next restore is safe, too. No change lowers a mark or a ceiling.
  *
- * <p>Commands and the console derive warnings from the list of keyspaces, which checks permissions. The public status
- * of a node has none, and {@code KeyspaceGauges} only counts.
+ * <p>CLI commands and the console derive warnings about keyspaces from the request that lists them, which checks permissions. The
+ * public status of a node has no such warnings, and {@code KeyspaceGauges} only counts.
  */
 @NullMarked
 package dev.muster.core.keyspace;

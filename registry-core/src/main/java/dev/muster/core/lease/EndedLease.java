@@ -8,9 +8,9 @@ import dev.muster.core.hash.Fingerprint;
  * A lease that has ended while instances are still registered under it, because one command removes a limited number of
  * instances. Immutable.
  *
- * <p>The lease ends first: if its instances were removed before that, a client that came back in between would have a
- * session with only some of them. They are not removed along with other commands, because an idle registry would keep
- * them.
+ * <p>The lease ends before its instances are removed. In the reverse order, a client that reconnected in between would have a session
+ * with only some of its instances. Separate commands remove the remaining instances: if that were a side effect of other commands, an
+ * idle registry would keep them.
  *
  * @param id the id of the former {@link Lease}
  * @param session the session that it belonged to, 0 for none

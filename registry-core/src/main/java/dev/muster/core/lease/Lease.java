@@ -27,7 +27,7 @@ public record Lease(long id, int ttlMillis, long session, long heldSinceMillis, 
     }
 
     /**
-     * Whether the principal may use the lease. Ids of leases can be guessed.
+     * Whether the principal may use the lease. This check is needed because the id of a lease can be guessed.
      *
      * @param identity empty for a caller without credentials
      */

@@ -7,9 +7,9 @@ import dev.muster.core.hash.Fingerprint;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All leases, with an index of the held ones. The catalog contains the instances under them. Ended leases are stored
- * separately and do not count as leases. They are removed when no instances are left under them. Immutable, thus
- * thread-safe.
+ * All leases, with an index of the held ones: those that have expired but are kept by an expiry budget. The catalog contains the
+ * instances under them. Ended leases are stored separately and do not count as leases. They are removed when no instances are left
+ * under them. Immutable, thus thread-safe.
  */
 public final class Leases {
     private static final Leases EMPTY = new Leases(

@@ -5,12 +5,12 @@ import dev.muster.core.collect.OrderedMap;
 import dev.muster.core.hash.Fingerprint;
 
 /**
- * Limits how many grants of locks are in the event log, so that busy locks do not push everything else out of it. A grant is
- * logged if two token buckets allow it: that of its lock, and that of all locks. To bound the state, locks share a fixed number of
+ * Limits how many grants of locks are in the event log, so that frequently granted locks do not push everything else out of it. A grant
+ * is logged if two token buckets allow it: that of its lock, and that of all locks. To bound the state, locks share a fixed number of
  * buckets by a hash of their names. Immutable.
  *
- * <p>Rare locks, such as that of a nightly job, keep their whole history, and every loss is logged. Events of locks
- * cannot have a retention of their own, because readers rely on dense sequence numbers.
+ * <p>Rarely granted locks, such as that of a nightly job, keep their whole history, and every expiry or revocation of a lock is logged.
+ * Deleting lock events earlier than other events is no alternative, because readers rely on sequence numbers without gaps.
  */
 public final class EventBudget {
     private static final int BUCKETS = 4_096;
@@ -19,8 +19,8 @@ public final class EventBudget {
     private static final Rate OF_ONE_LOCK = new Rate(50, 900_000);
 
     /**
-     * The rate limit for all locks together. With the releases, it allows at most 183,000 events in 30 days: a fifth of
-     * what nodes retain by default.
+     * The rate limit for all locks together. Including the events for releasing these locks, it allows at most 183,000 events in 30
+     * days: a fifth of what nodes retain by default.
      */
     private static final Rate OF_ALL_LOCKS = new Rate(5_000, 30_000);
 

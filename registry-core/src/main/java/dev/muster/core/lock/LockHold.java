@@ -8,9 +8,9 @@ import dev.muster.core.hash.Fingerprint;
  * The period in which a holder may rely on a lock. It outlasts the instance of the lock if the lock is revoked. Only
  * the leader measures it, and each new leader begins with the full {@code ttlMillis}. Immutable.
  *
- * <p>The end of a kept lock is stored as a duration, not as a wall-clock time, because a leader whose clock is ahead
- * would grant it early. A release has to identify the hold: by the name alone, a late one would free the lock of the
- * next holder.
+ * <p>A kept lock is one that its holder has set to end after a fixed time, instead of renewing it. That end is stored as a duration,
+ * not as a wall-clock time, because a leader whose clock is ahead would grant the lock again too early. A request to release the lock
+ * has to identify the hold: with the lock's name alone, a delayed request would free the lock of the next holder.
  *
  * @param name the name of the lock
  * @param incarnation the incarnation of its instance
@@ -23,19 +23,19 @@ public record LockHold(String name, long incarnation, Holder holder, boolean log
     /**
      * The holder of a lock.
      *
-     * @param owner its description of itself
+     * @param owner the holder's description of itself
      * @param sinceMillis the registry's clock at the grant
      * @param identity the authenticated principal; empty if anyone may use the hold
      * @param contender the text that identifies its request; empty if it has registered the instance itself
      */
     public record Holder(String owner, long sinceMillis, String identity, String contender) {
-        /** Whether the principal may renew and release the lock. Handles can be guessed. */
+        /** Whether the principal may renew and release the lock. This check is needed because the handle of a lock can be guessed. */
         public boolean is(String caller) {
             return !contender.isEmpty() && (identity.isEmpty() || identity.equals(caller));
         }
     }
 
-    /** Whether the lock ends after its time, regardless of renewals. */
+    /** Whether the lock is set to end after a fixed time, which renewals do not extend. */
     public boolean kept() {
         return keepSequence != 0;
     }

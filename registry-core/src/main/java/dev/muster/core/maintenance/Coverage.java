@@ -26,7 +26,10 @@ public final class Coverage {
 
     private Coverage() {}
 
-    /** Returns the id of the server whose worker the instance is; for any other instance its own id. */
+    /**
+     * Returns the instance id of the server to which this instance belongs as a worker process, according to its metadata. Returns the
+     * instance's own id if it is not a worker.
+     */
     public static String serverId(InstanceRecord instance) {
         String named = instance.mentions(WORKER_OF)
                 ? instance.toInstance().getMetadataOrDefault(ReservedNames.WORKER_OF, "")

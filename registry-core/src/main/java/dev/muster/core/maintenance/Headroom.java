@@ -9,8 +9,8 @@ import dev.muster.core.lease.Leases;
  * Decides whether services can spare the instances that new maintenance would cover. Used by both the start of
  * maintenance and its preview. Immutable.
  *
- * <p>It also judges services that the caller may not read. A suspected instance is down; one whose suspicion was lifted
- * counts again, until its lease ends.
+ * <p>The check includes services that the caller may not read. An instance that is suspected of having crashed does not count as
+ * serving. If the suspicion is lifted, it counts again until its lease ends.
  *
  * <p>The condition is checked in one step, which delays other writes: with 100,000 services of two instances, on two
  * CPUs, by 65 to 100 ms, and by 320 ms the first time after a start of the node.
@@ -20,7 +20,10 @@ import dev.muster.core.lease.Leases;
  */
 public record Headroom(Leases leases, Maintenances running, MaintenanceCoverage extent, int keep) {
 
-    /** Up to this size, comparing all hosts of a service is faster than parsing an instance for its weight. */
+    /**
+     * For a service with up to this many instances, it is faster to check first whether the maintenance covers any of them, because
+     * counting the remaining instances parses each one for its weight.
+     */
     private static final int SMALL_SERVICE = 8;
 
     /**

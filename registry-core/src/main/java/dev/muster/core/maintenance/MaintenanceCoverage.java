@@ -12,7 +12,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * All that one start of maintenance covers. Immutable.
+ * The instances that one request to start maintenance covers: those of its scope, extended by the aliases of a host or the worker
+ * processes of an instance. Immutable.
  *
  * @param hosts all names of the host in canonical form; empty for other scopes
  * @param withWorkers whether the scope of an instance includes its workers
@@ -55,7 +56,7 @@ public record MaintenanceCoverage(Scope scope, List<String> hosts, boolean withW
         return only == null ? List.of() : List.of(only);
     }
 
-    /** Whether the extent covers the instance, which must belong to one of its {@link #services}. */
+    /** Whether this maintenance covers the instance, which must belong to one of its {@link #services}. */
     public boolean covers(InstanceRecord instance) {
         return (scope.isHost() ? isAtHost(instance) : hasId(instance)) && !Coverage.isExempt(instance);
     }

@@ -15,8 +15,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All maintenance by scope. An entry is pending while its start or end has not reached all instances, and an ended one remains until
- * then. Immutable, thus thread-safe.
+ * The maintenance entries of hosts, services and instances, by scope. An entry is pending while its start or end has not been applied
+ * to all instances. An ended entry is kept until it is no longer pending. Immutable, thus thread-safe.
  */
 public final class Maintenances {
     public static final int FEATURE_LEVEL = FeatureLevels.MAINTENANCE;
@@ -100,13 +100,16 @@ public final class Maintenances {
         return found == null || Coverage.isExempt(instance) ? null : found;
     }
 
-    /** Like {@link #covering(InstanceRecord)}, even if the instance is exempt. */
+    /** Returns the narrowest maintenance whose scope contains the instance, even if the instance is exempt from maintenance. */
     public @Nullable MaintenanceRecord around(InstanceRecord instance) {
         MaintenanceRecord ofServer = ofServer(instance);
         return ofServer == null ? covering(instance.key(), instance.hosts()) : ofServer;
     }
 
-    /** Returns the maintenance that covers the instance as a worker of a server with another id. */
+    /**
+     * Returns the maintenance of the server instance to which this worker process belongs, if that maintenance includes workers;
+     * otherwise null.
+     */
     public @Nullable MaintenanceRecord ofServer(InstanceRecord worker) {
         String id = Coverage.serverId(worker);
         MaintenanceEntry entry = id.equals(worker.id()) ? null : entries.get(new Scope("", worker.service(), id));
@@ -114,8 +117,8 @@ public final class Maintenances {
     }
 
     /**
-     * Returns what a start would cover. It includes the aliases of running maintenance, so that host names that were
-     * started together stay together.
+     * Returns what a request to start maintenance would cover. If one of its host names is already in maintenance, the aliases of that
+     * maintenance are included, so that names that entered maintenance together stay together.
      */
     public MaintenanceCoverage extent(Scope scope, List<String> aliases, boolean withWorkers) {
         List<String> all = new ArrayList<>(aliases);
@@ -139,7 +142,7 @@ public final class Maintenances {
         return null;
     }
 
-    /** Whether the entry of this scope is pending, or that of another name of its host. */
+    /** Whether the start or end of maintenance for this scope, or for an alias of its host, has not been applied to all instances yet. */
     public boolean isPending(Scope scope) {
         for (MaintenanceEntry entry : pending.values()) {
             if (entry.getRecord().getAliasesList().contains(scope.host())) {

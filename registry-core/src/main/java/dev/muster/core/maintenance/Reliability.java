@@ -6,13 +6,16 @@ import dev.muster.core.lease.Lease;
 import dev.muster.core.lease.Leases;
 
 /**
- * Defines when an instance can stand in for another one. Maintenance and crash detection decide by these rules, so a change needs a new
- * feature level. Stateless.
+ * Defines when an instance counts as able to take over the calls of another one. Maintenance and crash detection apply these rules in
+ * the replicated state machine, so changing them needs a new feature level. Stateless.
  */
 public final class Reliability {
     private Reliability() {}
 
-    /** Whether the instance is up with a weight above 0. A suspected one is down, and maintenance drains one when its sweep arrives. */
+    /**
+     * Whether the instance is UP with a weight above 0. An instance that is suspected of having crashed is DOWN. One under maintenance
+     * is DRAINING only after the maintenance sweep has reached it.
+     */
     public static boolean takesCalls(InstanceRecord instance) {
         return instance.serving() && instance.toInstance().getWeight() > 0;
     }

@@ -6,8 +6,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Compares the hosts of endpoints, which the registry stores as they were written. The result decides what maintenance
- * covers, so this class depends on no library. Stateless.
+ * Compares the hosts of endpoints, which the registry stores as they were written. The result decides what maintenance covers and must
+ * be the same on all nodes, so this class depends on no library. Stateless.
  */
 public final class HostNames {
     private static final int GROUPS = 8;

@@ -6,17 +6,18 @@ import dev.muster.core.collect.HeapBytes;
 import dev.muster.core.hash.Fingerprint;
 
 /**
- * The response or rejection of a write with an automatic key. Immutable.
+ * The response or rejection of a write with an automatic idempotency key, which a client library generates. Immutable.
  *
  * @param id identifies the write
- * @param caller the fingerprint of the identity, which can change between attempts
+ * @param caller the fingerprint of the caller's principal, which can differ between attempts
  * @param result an encoded {@link dev.muster.v1.Result}
  */
 public record AutomaticResult(Id id, long caller, ByteString result) {
     private static final int OBJECT_BYTES = 64;
 
     /**
-     * What all attempts of a write have in common. Only writes with the same revision can collide.
+     * Identifies a write across all its attempts. Two different writes can get the same id only if their idempotency keys contain the
+     * same revision.
      *
      * @param revision the revision in the key
      * @param hash the fingerprint of key and operation

@@ -6,7 +6,10 @@ import dev.muster.core.collect.PersistentQueue;
 import dev.muster.core.hash.Fingerprint;
 import org.jspecify.annotations.Nullable;
 
-/** The results of the latest writes with an automatic key, and the revision below which results may have been evicted. Immutable. */
+/**
+ * The results of the latest writes with an automatic idempotency key, and the revision below which results may have been evicted.
+ * Immutable.
+ */
 public final class AutomaticResults {
     private static final AutomaticResults EMPTY =
             new AutomaticResults(OrderedMap.empty(), PersistentQueue.empty(AutomaticResult::heapBytes), 0, 0);
@@ -36,7 +39,10 @@ public final class AutomaticResults {
         return byId.isEmpty() && completeFrom == 0;
     }
 
-    /** The revision from which the results are complete: no key with this or a higher revision has been evicted. */
+    /**
+     * The revision from which the results are complete: no result whose idempotency key contains this or a higher revision has been
+     * evicted.
+     */
     public long completeFrom() {
         return completeFrom;
     }
@@ -54,7 +60,7 @@ public final class AutomaticResults {
         return byId.get(id);
     }
 
-    /** Adds a result whose id is unknown. */
+    /** Adds a result. No result with its id may be stored yet. */
     public AutomaticResults with(AutomaticResult result) {
         return new AutomaticResults(
                 byId.put(result.id(), result), oldestFirst.append(result), completeFrom, sum + result.fingerprint());

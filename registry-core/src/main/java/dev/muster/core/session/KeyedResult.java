@@ -6,10 +6,10 @@ import dev.muster.core.collect.HeapBytes;
 import dev.muster.core.hash.Fingerprint;
 
 /**
- * The result of a request that was executed. Immutable.
+ * The stored result of an executed request with an idempotency key. Immutable.
  *
  * @param owner the authenticated principal of the caller; empty for an anonymous one
- * @param key the key that the caller chose
+ * @param key the idempotency key that the caller chose
  * @param digest the fingerprint of the operation
  * @param result an encoded {@link dev.muster.v1.Result}
  */

@@ -7,7 +7,7 @@ import dev.muster.core.collect.PersistentQueue;
 import dev.muster.core.hash.Fingerprint;
 import org.jspecify.annotations.Nullable;
 
-/** The results of the last requests with a key, up to {@link Limits#MAX_KEYED_RESULTS}. Immutable, thus thread-safe. */
+/** The results of the last requests with an idempotency key, up to {@link Limits#MAX_KEYED_RESULTS}. Immutable, thus thread-safe. */
 public final class KeyedResults {
     private static final KeyedResults EMPTY =
             new KeyedResults(OrderedMap.empty(), PersistentQueue.empty(KeyedResult::heapBytes), 0);
@@ -40,7 +40,7 @@ public final class KeyedResults {
         return byKey.get(index(owner, key));
     }
 
-    /** Adds the result of a request whose key is unknown. Removes the oldest result if there are too many. */
+    /** Adds the result of a request whose idempotency key is not stored yet. Removes the oldest result if there are too many. */
     public KeyedResults with(KeyedResult result) {
         KeyedResults rest = size() < Limits.MAX_KEYED_RESULTS ? this : withoutOldest();
         return new KeyedResults(

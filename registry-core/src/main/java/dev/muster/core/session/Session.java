@@ -9,8 +9,7 @@ import dev.muster.core.hash.Fingerprint;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session of a client process: the sequence of its last write, and the results that the client has not
- * acknowledged.
+ * The session of a client process: the sequence number of its last write, and the results that the client has not acknowledged.
  *
  * <p>The session stores the outcomes of all writes from {@code ackBelow} to {@code applied}. Immutable, thus
  * thread-safe.
@@ -57,7 +56,7 @@ public final class Session {
         return stored(id, client, generation, 1);
     }
 
-    /** Creates a stored session. The caller adds its outcomes and leases. */
+    /** Recreates a session from stored values, as in a snapshot. The caller adds its outcomes and leases. */
     public static Session stored(long id, Client client, long generation, long ackBelow) {
         return new Session(id, client, generation, ackBelow, NO_OUTCOMES, OrderedMap.rankedBy(Long::longValue), 0);
     }
@@ -82,12 +81,12 @@ public final class Session {
         return generation;
     }
 
-    /** The sequence of the last executed write, 0 for none. */
+    /** The sequence number of the last executed write, 0 for none. */
     public long applied() {
         return ackBelow + outcomes.size() - 1;
     }
 
-    /** The lowest sequence that the client has not acknowledged. */
+    /** The lowest sequence number whose outcome the client has not acknowledged. */
     public long ackBelow() {
         return ackBelow;
     }
@@ -125,7 +124,7 @@ public final class Session {
                 : new Session(id, client, generation, ackBelow, outcomes, leases, outcomeSum);
     }
 
-    /** Removes the outcomes below the sequence. Writes that are not executed yet cannot be acknowledged. */
+    /** Removes the outcomes of the writes below this sequence number. Writes that are not executed yet cannot be acknowledged. */
     public Session acknowledge(long below) {
         long target = Math.min(below, applied() + 1);
         if (target <= ackBelow) {

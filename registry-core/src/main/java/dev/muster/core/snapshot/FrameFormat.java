@@ -24,8 +24,8 @@ final class FrameFormat {
     static final int TARGET_PAYLOAD_BYTES = 256 * 1024;
 
     /**
-     * Initial size of the reused frame buffers. With twice this size, G1 would treat them as humongous objects in a
-     * small heap and never move them.
+     * Initial size of the reused frame buffers: 1.5 times the target payload size. If it were twice that payload size, G1 would treat
+     * the buffers as humongous objects in a small heap and never move them.
      */
     static final int BUFFER_BYTES = TARGET_PAYLOAD_BYTES + TARGET_PAYLOAD_BYTES / 2;
 

@@ -56,7 +56,7 @@ final class SnapshotReuse {
         return !differs && !instances.hasNext();
     }
 
-    /** Passes on the instances before the first difference. */
+    /** Passes the instances of the known state that have matched the snapshot, up to the first difference, to the consumer. */
     void forEachMatchedInstance(Consumer<InstanceRecord> consumer) {
         Instances all = new Instances(state.catalog());
         for (int i = 0; i < matched; i++) {

@@ -13,7 +13,10 @@ import dev.muster.v1.Permission;
 import dev.muster.v1.Principal;
 import dev.muster.v1.PrincipalCredential;
 
-/** Validates requests about access without the state; see {@link Validation}. Immutable, thus thread-safe. */
+/**
+ * Validates requests about access control, as far as that is possible without the registry's state; see {@link Validation}. Immutable,
+ * thus thread-safe.
+ */
 public final class AccessValidation {
     private static final int TOKEN_HASH_BYTES = 32;
 

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.validation;
 
-/** The names of the fields of an instance key in rejections. They are created once, because each change needs them. */
+/**
+ * The field paths of an instance key, such as {@code key.namespace}, for the messages of rejections. They are created once, because the
+ * validation of every change needs them.
+ */
 record KeyFields(String key, String namespace, String service, String id) {
     /** The key of a request. */
     static final KeyFields OF_REQUEST = under("key");

@@ -26,7 +26,7 @@ public final class KeyspaceValidation {
         this.rules = rules;
     }
 
-    /** Whether the level is at least {@link Keyspaces#FEATURE_LEVEL}. */
+    /** Whether the active feature level supports rates and changes of keyspaces ({@link Keyspaces#FEATURE_LEVEL}). */
     public boolean hasLifeCycle() {
         return rules.hasLevel(Keyspaces.FEATURE_LEVEL);
     }
@@ -66,7 +66,7 @@ public final class KeyspaceValidation {
         }
     }
 
-    /** Rejects a rate for a keyspace with an epoch field. */
+    /** Rejects a rate for a keyspace that is wide enough for an epoch field, because such a keyspace survives a restore without a rate. */
     public static void requireNarrow(KeyspaceSpec spec, long rate) {
         if (spec.hasEpochField()) {
             throw Rejection.invalid(

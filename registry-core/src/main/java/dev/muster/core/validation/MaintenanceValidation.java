@@ -20,7 +20,10 @@ public final class MaintenanceValidation {
         this.rules = rules;
     }
 
-    /** Whether the rules of {@link Maintenances#GUARDS_FEATURE_LEVEL} apply. */
+    /**
+     * Whether the active feature level supports preconditions for maintenance, host aliases and the coverage of workers
+     * ({@link Maintenances#GUARDS_FEATURE_LEVEL}).
+     */
     public boolean hasGuards() {
         return rules.hasLevel(Maintenances.GUARDS_FEATURE_LEVEL);
     }

@@ -21,8 +21,8 @@ public final class FailureLog {
     /** Logs a failure of the client itself. Never throws. */
     static void unexpected(Throwable failure) {
         try {
-            // No static logger: the first use of this class is likely at a full heap, where its initialization would
-            // fail for good.
+            // No static logger: this class is probably first used when the heap is full, and a static initializer that
+            // fails then would leave the class unusable.
             LoggerFactory.getLogger(FailureLog.class)
                     .error("unexpected failure in the client; please report it", failure);
         } catch (Throwable e) {

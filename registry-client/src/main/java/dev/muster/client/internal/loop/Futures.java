@@ -12,7 +12,7 @@ import java.util.function.Function;
 public final class Futures {
     private Futures() {}
 
-    /** Returns the original failure. A future that depends on another one wraps it. */
+    /** Returns the original failure, without the wrapper exception that a dependent future puts around it. */
     public static Throwable unwrap(Throwable failure) {
         Throwable cause = failure.getCause();
         return failure instanceof CompletionException && cause != null ? cause : failure;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * futures, so that nothing continues with inconsistent state. Thread-safe.
  */
 final class Generation implements EventLoop {
-    /** Decides about the failures of generations. No method throws. */
+    /** Decides whether a failure ends a generation, and starts the restart. No method throws. */
     interface Owner {
         /** Records a failure. Returns whether it ends the generation. */
         boolean endsWith(Throwable failure);

@@ -10,8 +10,9 @@ import java.time.Duration;
  */
 public final class LagAwareTimer implements EventLoop.Timer {
     /**
-     * The task runs after this extension even if the loop still lags. The lag itself does not count: one pass of a starved
-     * loop can take that long, and an answer needs many.
+     * The maximum total extension of the delay, after which the task runs even if the loop still lags. The time by which timers fire
+     * late does not count towards it: one iteration of a loop that lacks CPU time can take this long, and receiving an answer needs
+     * many iterations.
      */
     static final Duration MAX_EXTENSION = Duration.ofSeconds(30);
 
@@ -40,7 +41,10 @@ public final class LagAwareTimer implements EventLoop.Timer {
         this.latestNanos = loop.nanoTime() + delay.plus(MAX_EXTENSION).toNanos();
     }
 
-    /** Runs the task after the delay. A late timer waits for a moment, and for the whole delay if it is late again. */
+    /**
+     * Runs the task after the delay. If the timer fires late, it first waits up to {@link #GRACE} more. If it then fires late again,
+     * the whole delay starts over.
+     */
     public static EventLoop.Timer start(EventLoop loop, Duration delay, Runnable task) {
         LagAwareTimer timer = new LagAwareTimer(loop, delay, task);
         timer.schedule(delay, false);

@@ -22,8 +22,8 @@ public final class Listeners<T> {
     private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
 
     /**
-     * How often in a row a value is delivered again after the listener ran out of memory. A listener that fails more often has a
-     * defect, and causes no further restart.
+     * How often in a row a value is delivered again after the listener ran out of memory. A listener that fails more often is taken to
+     * have a defect: its error is only logged, and no longer restarts the event loop.
      */
     static final int MAX_REPETITIONS = 3;
 
@@ -33,14 +33,15 @@ public final class Listeners<T> {
     private final CopyOnWriteArrayList<Listener> all = new CopyOnWriteArrayList<>();
 
     /**
-     * Creates the listeners of a state. One that runs out of memory gets the state again after the restart of the loop, because it
-     * would otherwise stay outdated until the next change. {@code commands} runs tasks on the loop, and {@code executor} the listeners.
+     * Creates a list of listeners for a state. A listener that runs out of memory gets the state again after the event loop has
+     * restarted, because it would otherwise keep an outdated state until the next change. {@code commands} runs tasks on the event
+     * loop, and {@code executor} runs the listeners.
      */
     public Listeners(Executor commands, Executor executor) {
         this(commands, executor, MAX_REPETITIONS);
     }
 
-    /** Creates the listeners of an event, each of which is called at most once for it. */
+    /** Creates a list of listeners for an event. Each listener is called at most once for the event, even if it runs out of memory. */
     public static <T> Listeners<T> ofEvent(Executor commands, Executor executor) {
         return new Listeners<>(commands, executor, 0);
     }

@@ -31,10 +31,10 @@ import org.slf4j.LoggerFactory;
 public final class NettyEventLoop implements EventLoop {
     private static final Logger LOG = LoggerFactory.getLogger(NettyEventLoop.class);
 
-    /** A restart begins when this much heap can be allocated. A class whose initialization runs out of memory stays unusable. */
+    /** A restart waits until this much heap can be allocated, because a class whose initialization runs out of memory stays unusable. */
     private static final int RESTART_BYTES = 256 * 1024;
 
-    /** The pause between two attempts to get that memory, each of which can cause a full garbage collection. */
+    /** The pause between two attempts to allocate {@link #RESTART_BYTES}. Each attempt can cause a full garbage collection. */
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final Thread thread = new DefaultThreadFactory("muster-client-io", true).newThread(this::work);
@@ -64,7 +64,10 @@ public final class NettyEventLoop implements EventLoop {
 
     /** A group with one loop, and the method that runs this loop until it is shut down. */
     private record Netty(EventLoopGroup group, EventExecutor executor, Runnable loop) {
-        /** Older versions of gRPC contain Netty 4.1, in which {@code NioEventLoopGroup} is the only one for Java sockets. */
+        /**
+         * Creates a Netty event loop without a thread of its own. It uses the deprecated {@code NioEventLoopGroup}, because older
+         * versions of gRPC contain Netty 4.1, which has no other group for Java sockets.
+         */
         @SuppressWarnings("deprecation") // Justification: the class that replaces it is new in Netty 4.2.
         static Netty open(Runnable firstTask) {
             // Netty passes its loop to the executor with the first task.
@@ -92,7 +95,7 @@ public final class NettyEventLoop implements EventLoop {
         return new NioEventLoopGroup(1, new DefaultThreadFactory(name, true));
     }
 
-    /** Returns the same thread for use by the channels. The result is valid until the next restart. */
+    /** Returns Netty's event loop group, through which gRPC channels use this loop's thread. It is valid until the next restart. */
     public EventLoopGroup group() {
         return netty.group();
     }

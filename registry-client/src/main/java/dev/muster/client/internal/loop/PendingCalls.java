@@ -16,7 +16,7 @@ public final class PendingCalls {
     private final AtomicLong numbers = new AtomicLong();
     private final Map<Long, Call> calls = new ConcurrentHashMap<>();
 
-    /** How a restart ends a call. */
+    /** The kind of a call, which determines how a restart of the event loop completes its future. */
     public enum Kind {
         /** Fails as not applied. */
         READ,

@@ -71,7 +71,10 @@ public final class RestartingLoop implements EventLoop {
     private volatile long pauseNanos = FIRST_PAUSE.toNanos();
     private int commandAttempts;
 
-    /** Creates a loop that runs its tasks on {@code base}. The first parts use {@link #generation}. */
+    /**
+     * Creates a loop that runs its tasks on {@code base}. The caller builds the initial {@link Parts} itself, on the loop that
+     * {@link #generation} returns.
+     */
     public RestartingLoop(EventLoop base, Parts parts) {
         this.base = base;
         this.parts = parts;
@@ -138,7 +141,10 @@ public final class RestartingLoop implements EventLoop {
         return timer;
     }
 
-    /** Begins a call of the application, which a restart ends. During a restart the call fails without beginning. */
+    /**
+     * Starts a call of the application, and tracks its future so that a restart of the loop completes it. During a restart, returns a
+     * failed future without starting the call.
+     */
     public <T> CompletableFuture<T> call(PendingCalls.Kind kind, Supplier<CompletableFuture<T>> start) {
         Generation generation = current;
         return generation.hasEnded() ? CompletableFuture.failedFuture(cause()) : track(generation, kind, start.get());
@@ -308,8 +314,8 @@ public final class RestartingLoop implements EventLoop {
             try {
                 calls.endInterrupted(cause);
                 for (Resumable resumable : List.copyOf(resumables)) {
-                    // Catch each failure separately: a component that always fails must not keep a lock from reporting
-                    // its loss.
+                    // Catch each failure separately: a component that always fails must not prevent a distributed lock
+                    // from resuming and telling the application that it was lost.
                     try {
                         if (!closed) {
                             resumable.resume(cause);

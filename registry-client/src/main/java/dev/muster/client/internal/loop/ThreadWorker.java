@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A worker with one daemon thread, which ends while there is no work. While the process can start no thread, the tasks wait, and
- * the caller notices nothing. Thread-safe.
+ * A worker with one daemon thread, which exits when it is idle. If the process cannot start a thread, the tasks stay queued until it
+ * can, and the caller gets no exception. Thread-safe.
  */
 final class ThreadWorker implements Worker {
     /** The delay before a failed start of the thread is retried. */

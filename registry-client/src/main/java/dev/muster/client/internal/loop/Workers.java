@@ -15,7 +15,7 @@ final class Workers {
         return worker;
     }
 
-    /** Starts the threads that could not start before a restart, which has dropped the timers for their next attempts. */
+    /** Retries starting the worker threads that have failed to start. Needed after a restart of the loop, which drops the retry timers. */
     void startWaiting() {
         workers.forEach(ThreadWorker::startIfNeeded);
     }

@@ -62,7 +62,10 @@ public final class ErrorMapper {
             return new MusterException(reason(error.getReason()), Fate.NOT_APPLIED, describe(address), 0, cause());
         }
 
-        /** Returns the cause for a {@link MusterException}: there is one if client and node do not accept each other's TLS. */
+        /**
+         * Returns the cause for a {@link MusterException}: a handshake exception if the client or the node rejects the other's
+         * certificate, or only one of them uses TLS; otherwise null.
+         */
         public @Nullable SSLHandshakeException cause() {
             return tls == null || tls.kind() == TlsFailure.Kind.OTHER
                     ? null
@@ -103,7 +106,7 @@ public final class ErrorMapper {
         return exception(error, fate(error.getReason()));
     }
 
-    /** Converts a refusal by the registry whose fate is known from the context. */
+    /** Converts a refusal by the registry, for callers that know from the context whether the request was executed (its fate). */
     public static MusterException exception(Error error, Fate fate) {
         RetryLater cause = error.getReason() == Reason.REASON_LIMIT && error.getRetryAfterMillis() > 0
                 ? new RetryLater(error.getRetryAfterMillis())
@@ -129,7 +132,7 @@ public final class ErrorMapper {
         }
     }
 
-    /** Creates an error in the registry's form. */
+    /** Creates a protobuf error, like those that the registry sends. */
     public static Error error(Reason reason, String message) {
         return Error.newBuilder().setReason(reason).setMessage(message).build();
     }
@@ -154,8 +157,8 @@ public final class ErrorMapper {
     }
 
     /**
-     * Returns whether the refusal depends on the registry's state. It is then the recorded outcome of the write, and
-     * its sequence is used up.
+     * Returns whether a refusal with this reason depends on the registry's state. The registry stores such a refusal as the outcome of
+     * the session's write, so the write's sequence number is used up.
      */
     public static boolean isFinalOutcome(Reason reason) {
         return reason == Reason.REASON_NOT_FOUND

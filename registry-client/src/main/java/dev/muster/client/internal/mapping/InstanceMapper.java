@@ -117,7 +117,7 @@ public final class InstanceMapper {
         return status == Status.STATUS_UNSPECIFIED ? Optional.empty() : Optional.of(status(status));
     }
 
-    /** A status that this client does not know counts as not serving. */
+    /** Converts a status. A value that this client does not know counts as not serving. */
     private static InstanceStatus status(Status status) {
         return switch (status) {
             case STATUS_STARTING -> InstanceStatus.STARTING;

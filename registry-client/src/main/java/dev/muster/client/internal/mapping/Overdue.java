@@ -5,8 +5,8 @@ import dev.muster.client.MusterException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Creates the errors for overdue renewals and confirmations. These are detected from the clock alone, so that they are also
- * reported while the client's thread does not run. Stateless.
+ * Creates the errors for a session that the registry has not renewed in time, and for views that it has not confirmed in time. Callers
+ * detect both from the clock alone, so that they are also reported while the client's event loop does not run. Stateless.
  */
 public final class Overdue {
     private Overdue() {}

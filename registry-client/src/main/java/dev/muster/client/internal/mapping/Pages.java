@@ -27,7 +27,10 @@ public final class Pages<P, T> extends Spliterators.AbstractSpliterator<T> {
         this.nextToken = nextToken;
     }
 
-    /** Creates a stream. {@code fetch} returns the page for a token. An empty token begins and ends the list. */
+    /**
+     * Creates a stream of the entries of all pages. {@code fetch} returns the page for a page token. The first page is fetched with an
+     * empty token, and an empty next token marks the last page.
+     */
     public static <P, T> Stream<T> stream(
             Function<String, P> fetch, Function<P, List<T>> entries, Function<P, String> nextToken) {
         return StreamSupport.stream(new Pages<>(fetch, entries, nextToken), false);

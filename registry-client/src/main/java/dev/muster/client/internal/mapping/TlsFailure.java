@@ -12,7 +12,7 @@ import javax.net.ssl.SSLException;
  * @param explanation what was wrong, and what to configure
  */
 public record TlsFailure(Kind kind, String explanation) {
-    /** Who has ended the handshake. */
+    /** Which side has rejected the TLS handshake, if any. */
     public enum Kind {
         /** The node does not accept the certificate of this client. */
         CLIENT_REFUSED,

@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Adds upgrade advice to the failure of a request that needs a higher feature level. An older node only names the method or field
- * that it lacks. Stateless.
+ * Adds upgrade advice to the failure of a request that needs a higher feature level. Without it, the user would see only the error of
+ * an older node, which names just the unknown method or field. Stateless.
  */
 public final class UpgradeAdvice {
     private UpgradeAdvice() {}
 
-    /** Returns the failure of a call of this feature, with advice if the cluster does not support it. */
+    /** Returns the failure of a call that needs feature level 5, with upgrade advice if the cluster does not support the feature. */
     public static MusterException add(MusterException failure, String feature) {
         return add(failure, feature, 5);
     }
@@ -35,7 +35,10 @@ public final class UpgradeAdvice {
                 failure);
     }
 
-    /** Returns the answer to these changes, with advice in its failure if one of them needs the level. */
+    /**
+     * Returns the future for the answer to these changes. If a change needs feature level 5 (a drain, or the removal of a metadata
+     * entry) and the cluster does not support it, the failure gets upgrade advice.
+     */
     public static <T> CompletableFuture<T> add(CompletableFuture<T> answer, List<Change> changes) {
         for (Change change : changes) {
             if (change instanceof Change.Update given && needsLevel(given.update())) {

@@ -6,8 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * An incarnation together with the history in which it is valid, and its text form for
- * {@link dev.muster.client.Registration#claim}. Immutable.
+ * The incarnation of a registered instance, together with the cluster and epoch in which that number is valid. Its text form is the
+ * result of {@link dev.muster.client.Registration#claim}. Immutable.
  *
  * @param history the cluster and epoch
  * @param incarnation the incarnation; 0 for none

@@ -17,7 +17,7 @@ final class DesiredInstance {
     /** An update that the registry has not accepted yet. */
     record PendingUpdate(InstanceUpdate update, CompletableFuture<Void> applied) {}
 
-    /** What a registration contains. */
+    /** The content of one registration request: the instance with all updates applied, and the pending updates that it includes. */
     record Content(ServiceInstance instance, List<PendingUpdate> updates) {}
 
     private final List<PendingUpdate> updates = new ArrayList<>();

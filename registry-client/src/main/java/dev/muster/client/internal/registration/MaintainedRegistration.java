@@ -53,9 +53,9 @@ import org.slf4j.LoggerFactory;
  * <p>{@link DesiredInstance} has the instance with its updates. After a temporary refusal the registration retries with
  * backoff. After {@link Reason#FENCED} it stops permanently, because the newer process has priority.
  *
- * <p>It names the incarnation that it supersedes only within the history that assigned this incarnation. After a
- * restore, old incarnations are meaningless and the instance registers as a new one. A {@link Claim} that another
- * process stored can provide the initial incarnation.
+ * <p>A repeated registration sends its previous incarnation ({@code supersedes}) only to the cluster and epoch that assigned it. After
+ * a restore, old incarnations are meaningless and the instance registers as a new one. A {@link Claim} that another process stored can
+ * provide the initial incarnation.
  */
 final class MaintainedRegistration implements Registration, SessionListener, Resumable {
     private static final Logger LOG = LoggerFactory.getLogger(MaintainedRegistration.class);
@@ -63,7 +63,10 @@ final class MaintainedRegistration implements Registration, SessionListener, Res
     /** The retry delay after a refusal that only an operator can resolve, such as a missing permission. */
     static final Duration PERMISSION_PAUSE = Duration.ofSeconds(5);
 
-    /** How long a drain waits for the deregistration. The application's server has to stop within its grace period. */
+    /**
+     * How long a drain waits for the answer to its final deregistration. The wait is short, because the application's server still has
+     * to stop within its shutdown grace period.
+     */
     static final Duration DRAIN_END_WAIT = Duration.ofSeconds(2);
 
     private final InstanceKey key;
@@ -82,7 +85,10 @@ final class MaintainedRegistration implements Registration, SessionListener, Res
     private boolean wasAccepted;
     /** Whether the registry may still hold an earlier registration: one from a refused session, or with values that were since replaced. */
     private boolean isLeftBehind;
-    /** Whether a removal was reported since the last attempt began. The report can overtake the answer. */
+    /**
+     * Whether a node has reported, since the last registration attempt began, that somebody else deregistered the instance. That report
+     * can arrive before the answer to the attempt.
+     */
     private boolean isRemoved;
 
     /** Whether a registration that was sent before a restart of the client may have been executed. */
@@ -324,7 +330,10 @@ final class MaintainedRegistration implements Registration, SessionListener, Res
         }
     }
 
-    /** The lease can no longer be renewed. The registration is repeated when the registry accepts the session again. */
+    /**
+     * Reports the refusal as this registration's problem. The session's lease can no longer be renewed, so a registered instance is
+     * queued to be registered again when the registry accepts the session.
+     */
     @Override
     public void sessionRefused(MusterException refusal) {
         if (!state.isFinal()) {

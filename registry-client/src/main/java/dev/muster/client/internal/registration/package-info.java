@@ -2,9 +2,9 @@
 /**
  * Registrations that the client repeats when its session is lost. Start with {@code MaintainedRegistration}.
  *
- * <p>If somebody else deregisters an instance, its session is told by name, and the client registers it again. With
- * only a count it would repeat all its registrations and undo their drains; the field {@code replaced} would stop
- * released clients.
+ * <p>If somebody else deregisters an instance, the node sends the key of that instance to its session, and the client registers it
+ * again. If the node sent only the number of instances, the client would have to repeat all its registrations, which would undo their
+ * drains. The field {@code replaced} cannot carry the key, because clients of earlier releases would stop the registration.
  */
 @NullMarked
 package dev.muster.client.internal.registration;

@@ -21,6 +21,6 @@ public interface Actions {
     /** Schedules {@link Router#tick} after the delay, replacing any earlier timer. */
     void wakeAfter(Duration delay);
 
-    /** Asks for the members soon, because the known nodes may not be enough. */
+    /** Requests the cluster's member list soon, because the known addresses may not be enough to reach a working node. */
     void refreshMembers();
 }

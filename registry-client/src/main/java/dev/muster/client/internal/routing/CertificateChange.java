@@ -6,7 +6,8 @@ import java.util.Set;
 
 /**
  * Replaces the connections that began with an earlier certificate of the client. Each stays in use until a probe on the replacement
- * connection has succeeded, because a node may not trust the new certificate yet. A failed probe says nothing about the node.
+ * connection has succeeded, because a node may not trust the new certificate yet. For the same reason, a failed probe does not count as
+ * a failure of the node.
  */
 final class CertificateChange {
     private final Nodes nodes;
@@ -19,7 +20,7 @@ final class CertificateChange {
         this.actions = actions;
     }
 
-    /** Marks all routes as outdated. That includes the spare ones, which may become current. */
+    /** Marks all routes as using the old certificate. That includes the spare routes, because new calls may use them later. */
     void begin() {
         nodes.currentRoutes().forEach(route -> route.hasOldCertificate = true);
         nodes.spareRoutes.forEach(route -> route.hasOldCertificate = true);

@@ -13,8 +13,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * What the router knows of the nodes; only the router changes it. The configured endpoints always stay, while other
- * members are removed when they fail. A client therefore never depends only on addresses that worked once.
+ * The router's knowledge of the nodes: their addresses and connections, the leader, the home (the node that the client uses by
+ * default), and the avoided nodes (those that are tried last). Only the router changes it. Configured endpoints are never removed,
+ * while discovered members are removed when they fail, so a client never depends only on addresses that worked once.
  */
 public final class Nodes {
     private final List<String> endpoints;
@@ -32,7 +33,7 @@ public final class Nodes {
     private List<String> members = List.of();
     private String home;
 
-    /** Routes that new calls do not get. They are closed when nothing uses them. */
+    /** Routes that are not used for new calls. They are closed when nothing uses them any more. */
     final List<Route> spareRoutes = new ArrayList<>();
     /** The initial home node. It is a random endpoint, which spreads the clients of a fleet evenly. */
     final String firstHome;
@@ -73,8 +74,8 @@ public final class Nodes {
     }
 
     /**
-     * Returns the leader's address, or the home's if the leader is unknown, avoided or has failed to answer this client. Such a
-     * leader may be unreachable from here, and any node forwards to it.
+     * Returns the leader's address. Returns that of the home node (the client's default node) instead if the leader is unknown, is
+     * avoided or has failed to answer: the leader may be unreachable from this client, and any node forwards requests to it.
      */
     public String leaderOrHome() {
         return isUsable(leader) && !hasLeaderFailed ? leader : home;
@@ -85,7 +86,7 @@ public final class Nodes {
         return routes.computeIfAbsent(address, to -> new Route(to, clock.getAsLong()));
     }
 
-    /** Returns the next node that is not avoided, or simply the next one if all are. */
+    /** Returns the next address to try after this one. Skips the avoided nodes (recently unreachable or deposed), unless all are. */
     public String nextAfter(String address) {
         return inTurnAfter(address).get(0);
     }
@@ -112,7 +113,7 @@ public final class Nodes {
         return route.equals(routes.get(route.address()));
     }
 
-    /** Returns the routes that new calls get, in the order of their addresses. */
+    /** Returns the routes that are used for new calls, ordered by address. */
     List<Route> currentRoutes() {
         return routes.values().stream()
                 .sorted(Comparator.comparing(Route::address))
@@ -146,7 +147,10 @@ public final class Nodes {
         }
     }
 
-    /** Retires a route that does not respond, and avoids its address. Does nothing if the route was already replaced. */
+    /**
+     * Stops using a route that does not respond for new calls, and tries its address last for a while. Does nothing if the route was
+     * already replaced.
+     */
     void giveUp(Route route) {
         if (isCurrent(route)) {
             avoid(route.address());
@@ -161,7 +165,7 @@ public final class Nodes {
         }
     }
 
-    /** Makes the node of a working route the home. */
+    /** Makes the node of a working route the home node (the client's default node), and uses that route for new calls to it. */
     void adopt(Route route) {
         makeCurrent(route);
         avoidedUntil.remove(route.address());
@@ -169,8 +173,8 @@ public final class Nodes {
     }
 
     /**
-     * Stops using this node as the home or as the leader. The home moves even if all other nodes are avoided: they may be back,
-     * while this node keeps refusing calls, for example because it is not a member yet.
+     * Stops sending calls to this node, both as the home node and as the leader. Another node becomes the home even if all others have
+     * failed recently: they may have recovered, while this node may keep refusing calls, for example because it is not a member yet.
      */
     void leave(String address) {
         hasLeaderFailed |= leader.equals(address);
@@ -188,7 +192,7 @@ public final class Nodes {
                 .map(Map.Entry::getKey);
     }
 
-    /** Records the leader, unless a later term is known. Returns whether it has replaced another one. */
+    /** Records the leader that a node has reported, unless a later term is known. Returns whether it replaces another known leader. */
     boolean leaderNamed(String address, long itsTerm) {
         // Term 0 means unknown: unary calls, and sessions at nodes of 0.5.0, do not report the term.
         boolean outdated = itsTerm < term && (itsTerm != 0 || wasJustDeposed(address));

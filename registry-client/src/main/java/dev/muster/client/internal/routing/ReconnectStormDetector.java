@@ -6,8 +6,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects a reconnect storm, in which all clients reconnect at once. A second connection from each client would then delay the
- * first connections of others.
+ * Detects a reconnect storm, in which all clients reconnect at once. During a storm, the router delays opening additional connections,
+ * because they would slow down the first connections of other clients.
  */
 final class ReconnectStormDetector {
     /** This many fast keep-alives in a row show that the nodes are no longer overloaded. */
@@ -60,7 +60,7 @@ final class ReconnectStormDetector {
         return withoutStreamSince != null && now - withoutStreamSince >= time.toNanos();
     }
 
-    /** Returns whether a working session should stay where it is. */
+    /** Returns whether the cluster may still be recovering from a reconnect storm, so that a working session should stay at its node. */
     boolean isRecovering() {
         return stayUntil != null;
     }

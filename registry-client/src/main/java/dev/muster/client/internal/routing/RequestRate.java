@@ -4,8 +4,8 @@ package dev.muster.client.internal.routing;
 import java.util.function.LongSupplier;
 
 /**
- * Decides from the request rate whether a session is busy, which means that the extra hop through a follower costs more than a
- * connection to the leader. Not thread-safe.
+ * Decides whether a session is busy: whether its request rate is so high that it should connect directly to the leader, because the
+ * extra hop through a follower costs more than that connection. Not thread-safe.
  */
 final class RequestRate {
     /** Requests per {@link Times#BUSY_WINDOW} that make a session busy. A process that only registers its instances sends fewer. */
@@ -22,7 +22,7 @@ final class RequestRate {
         this.busyUntil = windowEnd;
     }
 
-    /** Counts answered requests. Returns whether these have made the session busy. */
+    /** Counts answered requests. Returns whether they have just raised the rate to the threshold at which the session counts as busy. */
     boolean add(int count) {
         long now = nanos.getAsLong();
         if (now - windowEnd >= 0) {

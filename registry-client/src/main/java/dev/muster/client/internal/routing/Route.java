@@ -9,13 +9,13 @@ public final class Route {
     long heardNanos;
 
     boolean isHeard;
-    /** When the node last answered a direct write. */
+    /** When the node last answered a write that was sent outside the session. */
     long writtenNanos;
     /** Whether the node has accepted the session, or a probe has shown that it would. */
     boolean isProven;
     /** Whether the client certificate has been replaced since the route was created. */
     boolean hasOldCertificate;
-    /** The last leader that the node has named; empty if none. */
+    /** The address of the leader that the node has last reported on this connection; empty if none. */
     String leader = "";
 
     Route(String address, long now) {

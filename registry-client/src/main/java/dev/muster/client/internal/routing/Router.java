@@ -17,9 +17,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine that decides where a client connects. Session, views and calls report what happens to them; the
- * router answers with routes, restarts of {@link Traffic}, and {@link Actions}. All traffic shares the connection to the
- * home. Only a busy session and locks go to the leader.
+ * The state machine that decides where a client connects. Session, views and calls report what happens to them; the router answers with
+ * routes, restarts of {@link Traffic}, and {@link Actions}. All traffic shares the connection to one node, the home. Only locks and a
+ * session with a high request rate go directly to the leader.
  *
  * <p>A failure moves the home to the next node, unless an election explains it. An overdue answer starts a {@link
  * SlowNodeSearch}. Streams that work are moved by {@link StreamRebalancer}.
@@ -51,7 +51,7 @@ public final class Router {
     private @Nullable SlowNodeSearch search;
     private @Nullable Long wakeNanos;
     private Duration patience = Times.PATIENCE;
-    /** The estimated recent response time, from which the step of a search is derived. */
+    /** The estimated recent response time. It determines how long an answer may take before a {@link SlowNodeSearch} probes the node. */
     private long roundTripNanos;
 
     private long newTermUntilNanos;
@@ -90,8 +90,8 @@ public final class Router {
     }
 
     /**
-     * Records that the leader has answered the session's hello. Its term is adopted even if it is lower than the known one, because
-     * the terms of another cluster are unrelated.
+     * Records that the leader has answered the session's hello. The reported term is adopted even if it is lower than the known one,
+     * because the terms of another cluster are unrelated.
      */
     public void sessionAccepted(Route route, String leader, long term) {
         if (!route.isProven) {
@@ -131,7 +131,8 @@ public final class Router {
         session.leader = "";
         leaderNamed(route, failure.error().getLeader(), failure.error().getTerm());
         session.leader = nodes.leader;
-        // A node without a leader delays its answer to the next hello by about Times.OUTAGE.
+        // The session is urgent if it cannot afford another attempt at this node: a node without a leader delays its
+        // answer to the next hello by about Times.OUTAGE.
         boolean urgent = session.urgentNanos - now < Times.OUTAGE.toNanos();
         Duration wait = urgent && storm.expectsSlowAnswers(now) ? Times.SHORT_ELECTION_WAIT : Times.ELECTION_WAIT;
         if (lacksLeader(route, failure)
@@ -190,7 +191,10 @@ public final class Router {
         return route;
     }
 
-    /** Records that the traffic is waiting, or still waiting, for an answer. No search for it starts within {@code slack}. */
+    /**
+     * Records that the traffic is waiting, or still waiting, for an answer. The wait starts no {@link SlowNodeSearch} before
+     * {@code slack} has passed.
+     */
     public void awaits(Traffic traffic, Duration slack) {
         if (waiting.add(traffic)) {
             traffic.sinceNanos = now();
@@ -204,14 +208,17 @@ public final class Router {
     /** Records that the awaited answer has arrived, and updates the response time estimate. */
     public void served(Traffic traffic) {
         if (waiting.contains(traffic)) {
-            // One slow answer, as in a failover, at most doubles the step.
+            // Cap the sample, so that one slow answer, as in a failover, at most doubles the probe interval (the step).
             roundTripNanos = Math.max(Math.min(now() - traffic.sinceNanos, step().toNanos()), roundTripNanos / 4);
             patience = Times.PATIENCE;
             stopWaiting(traffic);
         }
     }
 
-    /** Records that a direct write has succeeded on the route. Other calls that wait on it are then only queued, and need no search. */
+    /**
+     * Records that a write outside the session has succeeded on the route. This shows that the node works and that other calls on the
+     * route are merely queued, so a {@link SlowNodeSearch} for one of them ends.
+     */
     public void written(Route route) {
         route.writtenNanos = now();
         if (search != null && search.subject != session && search.suspect.route == route) {
@@ -265,8 +272,8 @@ public final class Router {
                 || (failure.answered()
                         && HostResolver.isName(address)
                         && nodes.nextAfter(address).equals(address));
-        // Keep the connection to a node that has just responded: it is only busy, and a handshake for each slow call
-        // would add load. Replace a failed channel, because gRPC delays its calls by a longer backoff.
+        // Keep the connection to a node that has just responded: the node is only slow, and a new handshake for each
+        // slow call would add load. Replace a failed channel, because gRPC would delay its calls by a longer backoff.
         boolean alive = failure.answered() || (timedOut && now - route.heardNanos < Times.AVOID.toNanos());
         if (mayReachAnother || !alive) {
             nodes.retire(address);
@@ -281,8 +288,8 @@ public final class Router {
     }
 
     /**
-     * Returns whether the route has a shared address and a search on it starts within one step. That search is worth waiting for,
-     * because a new connection to a shared address may reach a dead node.
+     * Returns whether the route's address may lead to several nodes, and a {@link SlowNodeSearch} on the route is about to start.
+     * Waiting for that search is better than reconnecting, because a new connection to such an address may reach a dead node.
      */
     private boolean isSearchNear(Route route) {
         return nodes.isShared(route.address())
@@ -335,7 +342,7 @@ public final class Router {
         }
     }
 
-    /** Restarts what still waits for a former leader. */
+    /** Restarts all traffic that is still waiting for an answer and was routed under a former leader. */
     private void followLeader() {
         for (Traffic traffic : List.copyOf(waiting)) {
             boolean outdated = !traffic.leader.isEmpty() && !traffic.leader.equals(nodes.leader);
@@ -425,8 +432,8 @@ public final class Router {
         Duration allowed =
                 traffic == session && !atFormerLeader && storm.expectsSlowAnswers(now) ? Times.STORM_PATIENCE : usual;
         long remaining = Math.max(traffic.urgentNanos - now, traffic.sinceNanos + allowed.toNanos() - now);
-        // Delay the search at a node that has just named the new leader. It is busy with all reconnecting clients, and
-        // their searches would prolong that.
+        // Delay the search if the node has just reported the new leader. That node is serving all reconnecting clients,
+        // and their probes would slow it down further.
         boolean knowsNewLeader = traffic.route != null
                 && !atFormerLeader
                 && !nodes.leader.isEmpty()
@@ -458,7 +465,7 @@ public final class Router {
         closeSpareRoutes();
     }
 
-    /** Moves the home, and all traffic of a route, to a witness. */
+    /** Makes the node of the route {@code to} the home node, and restarts there the traffic that used the route {@code from}. */
     private void move(Route from, Route to, boolean silent) {
         search = null;
         patience = Times.clamp(patience.multipliedBy(2), Times.PATIENCE, Times.MAX_PATIENCE);

@@ -17,8 +17,8 @@ final class SlowNodeSearch {
     static final int MAX_WITNESSES = 10;
 
     /**
-     * From this many witnesses on, the delay between new ones grows. Several are needed because, behind a load balancer, every
-     * third connection may reach the faulty node again.
+     * Once this many other nodes (witnesses) have been probed, the delay before each further one grows. Several quick attempts are
+     * needed because, behind a load balancer, every third connection may reach the faulty node again.
      */
     private static final int QUICK_WITNESSES = 5;
 
@@ -69,11 +69,15 @@ final class SlowNodeSearch {
         this.nextWitnessNanos = now + step.toNanos();
     }
 
-    /** Returns the probes to send now. With {@code eager}, witnesses are asked early even if the suspect answers. */
+    /**
+     * Returns the probes to send now. With {@code eager}, other nodes (witnesses) are probed early, even if the slow node (the suspect)
+     * answers its probes.
+     */
     List<Probe> nextRound(long now, boolean eager) {
         witnesses.removeIf(witness -> !witness.isPending && witness.report.state() == State.UNREACHABLE);
         List<Probe> due = new ArrayList<>(List.of(suspect));
-        // Start early at a shared address, where it may take several connections to find another node.
+        // Probe other nodes earlier if the slow node is not ready and its address may lead to several nodes, because it
+        // may take several connections to reach another one.
         boolean early = suspect.report.state() == State.NOT_READY && nodes.isShared(suspect.route.address());
         if (eager || isSilent(now) || now - subject.sinceNanos >= patienceNanos() / (early ? 2 : 1)) {
             if (now - nextWitnessNanos >= holdBackNanos()
@@ -99,8 +103,9 @@ final class SlowNodeSearch {
     }
 
     /**
-     * The extra wait for a further connection to a shared address. Another node without a leader means an election, and
-     * several unanswered handshakes mean overload. In both cases the handshakes of a fleet would delay the recovery.
+     * Returns the extra delay before the next connection to an address that may lead to several nodes. It grows if another node has no
+     * leader either, which indicates an election, and if several handshakes are unanswered, which indicates overload. In both cases,
+     * further handshakes from all clients would delay the recovery.
      */
     private long holdBackNanos() {
         if (!nodes.isShared(suspect.route.address())) {
@@ -122,8 +127,8 @@ final class SlowNodeSearch {
     }
 
     /**
-     * Returns the route for the next witness; empty if none is left. If the suspect answers probes, the leader is preferred: only
-     * its answer proves at once that the suspect is at fault.
+     * Returns the route to the next node to probe for comparison (a witness); empty if none is left. If the slow node answers probes,
+     * the leader is preferred: only the leader's answer proves at once that the slow node is at fault.
      */
     private Optional<Route> nextWitness(long now) {
         String address = suspect.route.address();
@@ -138,8 +143,8 @@ final class SlowNodeSearch {
     }
 
     /**
-     * Returns whether the witness is a node to which the client could move. A new connection may have reached the suspect again,
-     * which helps only if the first connection is dead.
+     * Returns whether the client could move to the node that this probe has reached. A new connection may have reached the slow node
+     * again, which helps only if the first connection is dead.
      */
     private boolean isUseful(Probe witness) {
         ProbeResult report = witness.report;
@@ -148,16 +153,17 @@ final class SlowNodeSearch {
     }
 
     /**
-     * Returns whether the witness is in an election, so that no further witness is needed. A node enters a later term only with a
-     * majority, so it will learn the new leader as soon as any other node.
+     * Returns whether the probed node is in an election, so that no further node needs to be probed. A node enters a later term only
+     * with the support of a majority, so it will learn of the new leader as early as any other node.
      */
     private boolean isElecting(Probe witness, long now) {
         return witness.report.term() > nodes.term && now - startNanos < Times.ELECTION.toNanos();
     }
 
     /**
-     * Returns whether the answer of this witness justifies moving there. Waiting times are measured up to when the witness was
-     * asked: if this process was paused since then, the suspect's answer may have arrived and still be unread.
+     * Returns whether the answer to this probe of another node justifies moving the client to that node. Waiting times are measured
+     * only up to when the probe was sent: if this process was paused since then, the slow node's answer may have arrived and still be
+     * unread.
      */
     boolean convicts(Probe witness) {
         long asked = witness.askedNanos;
@@ -172,7 +178,8 @@ final class SlowNodeSearch {
         if (!isUseful(witness) || (suspect.report.state() == State.LEADS && !isBehind())) {
             return false;
         }
-        // A follower names a dead leader until its election timeout has passed.
+        // Do not trust a follower's report of the leader too early: it keeps reporting a dead leader until its election
+        // timeout has passed.
         long waited = asked - subject.sinceNanos;
         boolean leaderLives = witness.report.state() == State.LEADS
                 || isBehind()
@@ -192,18 +199,21 @@ final class SlowNodeSearch {
         return route == suspect.route || witnesses.stream().anyMatch(witness -> witness.route == route);
     }
 
-    /** Returns whether the suspect has not answered a probe yet, the last probe has failed, or the current one is a step overdue. */
+    /**
+     * Returns whether the slow node does not answer probes: it has answered none yet, the last probe has failed, or the current one has
+     * been unanswered for one step of the search.
+     */
     boolean isSilent(long now) {
         return suspect.report.state() == State.UNREACHABLE
                 || (suspect.isPending && now - suspect.askedNanos >= step.toNanos());
     }
 
-    /** Returns whether nothing at all has arrived from the suspect for too long. */
+    /** Returns whether the slow node ignores probes, and has sent nothing else either, for as long as the client waits before moving. */
     private boolean isMute(long now) {
         return isSilent(now) && Math.min(now - subject.sinceNanos, now - suspect.route.heardNanos) >= patienceNanos();
     }
 
-    /** Returns whether the suspect has missed a change of the leader. */
+    /** Returns whether the slow node has missed a leader change: the leader that it last reported is not the current one. */
     private boolean isBehind() {
         return !suspect.route.leader.isEmpty() && !suspect.route.leader.equals(nodes.leader);
     }
@@ -213,8 +223,8 @@ final class SlowNodeSearch {
     }
 
     /**
-     * Returns how long to wait before leaving the suspect. That is shorter if it has missed a leader change or has just lost the
-     * leadership: the cause often keeps it from forwarding, too.
+     * Returns how long to wait before leaving the slow node. The time is shorter if that node has missed a leader change or has just
+     * lost the leadership, because whatever caused that often also prevents it from forwarding requests.
      */
     private long patienceNanos() {
         return patience.toNanos() / (isBehind() || nodes.wasJustDeposed(suspect.route.address()) ? 4 : 1);

@@ -9,12 +9,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves healthy streams to a better node: a busy session to the leader, views to a node with free memory, and any stream to the
- * home or back to the first home. A stream moves only after a probe has shown that the target serves. One such probe runs at a
- * time.
+ * Moves healthy streams to a better node: a busy session (one with a high request rate) to the leader, views to a node with free
+ * memory, and any stream to the home node (the client's default node) or back to the initial home node. A stream moves only after a
+ * probe has shown that the target serves. One such probe runs at a time.
  *
- * <p>All busy sessions lose their node with the leader, and their TLS handshakes would take longer than the election. So a busy
- * session keeps a connection to a follower, which forwards to the successor, and follows that successor only after a random time.
+ * <p>When the leader fails, all busy sessions lose their connection at once, and their new TLS handshakes would take longer than the
+ * election. So a busy session keeps a standby connection to a follower, which forwards to the new leader. The session moves to the new
+ * leader only after a random delay.
  */
 final class StreamRebalancer {
     private final Nodes nodes;
@@ -24,7 +25,7 @@ final class StreamRebalancer {
     private long askedNanos;
     private long nextFollowerProbeNanos;
     private long nextCapacitySearchNanos;
-    /** The route of the running probe. */
+    /** The route whose node is being probed as the target of a move; null if no such probe is running. */
     @Nullable
     Route target;
 
@@ -38,7 +39,10 @@ final class StreamRebalancer {
         this.nextCapacitySearchNanos = askedNanos;
     }
 
-    /** Returns the address for the next stream of a busy session. */
+    /**
+     * Returns the address for the next stream of a session with a high request rate: usually the leader, but the home node shortly
+     * after a leader change.
+     */
     String ofBusySession() {
         return isLeaderNew() && !nodes.wasJustDeposed(nodes.home()) ? nodes.home() : nodes.leaderOrHome();
     }

@@ -5,7 +5,10 @@ import java.time.Duration;
 
 /** The timeouts and delays that decide where a client connects. */
 public final class Times {
-    /** How long an answer may take before the next step of a search. Twice the recent round trip, if longer. */
+    /**
+     * The minimum step of a {@link SlowNodeSearch}: how long an answer may take before the client probes the node, and the interval
+     * between probes. The step is twice the recent response time if that is longer, up to {@link #MAX_STEP}.
+     */
     public static final Duration STEP = Duration.ofMillis(75);
 
     public static final Duration MAX_STEP = Duration.ofMillis(500);
@@ -16,11 +19,20 @@ public final class Times {
     public static final Duration PATIENCE = Duration.ofSeconds(1);
 
     public static final Duration MAX_PATIENCE = Duration.ofSeconds(16);
-    /** The time allowed for an election. After it, no follower still reports a dead leader, and a search slows down. */
+    /**
+     * The time allowed for an election. After it, no follower still reports a dead leader, and a {@link SlowNodeSearch} probes less
+     * often.
+     */
     public static final Duration ELECTION = Duration.ofMillis(1_500);
-    /** The timeout of a probe. Also the longest interval between probes, and how long a search overrides failures on its route. */
+    /**
+     * The timeout of a probe. Also the longest interval between probes, and how long the router may ignore failures on a route while a
+     * {@link SlowNodeSearch} examines it.
+     */
     public static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
-    /** The extra delay, per sign of overload, between two connections that a search opens to a shared address. */
+    /**
+     * The extra delay between two connections that a {@link SlowNodeSearch} opens to an address with several nodes behind it. It is
+     * multiplied by a count of the signs of overload or of an election, such as unanswered handshakes.
+     */
     public static final Duration WITNESS_HOLD_BACK = Duration.ofMillis(500);
 
     /** How long a former leader, or a node that was not reached, is tried last. */
@@ -28,13 +40,17 @@ public final class Times {
     /** After a change of the leader, healthy nodes may refuse requests or answer slowly for this time. */
     public static final Duration NEW_TERM = Duration.ofSeconds(1);
     /**
-     * How long a session keeps reconnecting to a home that has no leader. The shorter time applies to an urgent session during a
-     * reconnect storm, when searches are delayed.
+     * How long a session keeps reconnecting to its home node while that node has no leader. {@link #SHORT_ELECTION_WAIT} applies
+     * instead during a reconnect storm if a caller is waiting or the lease is running out, because the search for another node is
+     * delayed then.
      */
     public static final Duration ELECTION_WAIT = Duration.ofSeconds(4);
 
     public static final Duration SHORT_ELECTION_WAIT = Duration.ofMillis(500);
-    /** A session for which no caller waits starts a search only when this much of its lease is left, or half of it if that is less. */
+    /**
+     * If no caller waits for an answer, a session starts a {@link SlowNodeSearch} only when this much of its lease is left, or half of
+     * the TTL if that is less.
+     */
     public static final Duration LEASE_RESERVE = Duration.ofMillis(2_500);
     /** The bounds of the timeout for connecting and receiving the first frame. A session uses a third of its ttl, within these bounds. */
     public static final Duration MIN_HELLO_TIMEOUT = Duration.ofMillis(500);
@@ -44,9 +60,12 @@ public final class Times {
     public static final Duration MIN_CONNECTION_AGE = Duration.ofSeconds(1);
     /** A connection without a call for this time is closed. */
     public static final Duration IDLE_CONNECTION = Duration.ofSeconds(25);
-    /** A session without a stream for this time expects a reconnect storm. */
+    /** If a session has had no stream for this time, the client assumes a reconnect storm, in which all clients reconnect at once. */
     public static final Duration OUTAGE = Duration.ofSeconds(2);
-    /** During a reconnect storm: the delay before a session starts a search, and the minimum age of a connection that is replaced. */
+    /**
+     * Applies during a reconnect storm: how long a session waits for an answer before it starts a {@link SlowNodeSearch}, and the
+     * minimum age of a connection before it is replaced to reach another node at the same address.
+     */
     public static final Duration STORM_PATIENCE = Duration.ofSeconds(6);
     /** The bounds of the random time for which a session stays at its node after a storm. A slow keep-alive restarts that time. */
     public static final Duration MIN_STAY = Duration.ofSeconds(15);
@@ -54,29 +73,38 @@ public final class Times {
     public static final Duration MAX_STAY = Duration.ofSeconds(75);
     public static final Duration SLOW_KEEP_ALIVE = Duration.ofSeconds(1);
     /**
-     * How long the home must be unchanged before a healthy stream moves there. Also the interval of the probes that keep a
-     * connection open.
+     * How long the home node (the client's default node) must be unchanged before a healthy stream moves there. Also the interval of
+     * the probes that keep a connection open.
      */
     public static final Duration SETTLING = Duration.ofSeconds(5);
-    /** The bounds of the random time after which a client returns to its first home, so that a fleet spreads evenly again. */
+    /**
+     * The bounds of the random time after which a client returns to the node that it chose at its start, so that the clients spread
+     * evenly over the nodes again after a failure.
+     */
     public static final Duration MIN_RETURN = Duration.ofMinutes(1);
 
     public static final Duration MAX_RETURN = Duration.ofMinutes(10);
     /**
-     * Divides the random time between {@link #MIN_RETURN} and {@link #MAX_RETURN} to give the delay before a busy session moves to
-     * a new leader: 1.5 to 15 s.
+     * The divisor that gives the delay before a session with a high request rate moves to a new leader. The client's random time
+     * between {@link #MIN_RETURN} and {@link #MAX_RETURN} is divided by it, which gives 1.5 to 15 s.
      */
     public static final int RETURN_TO_FOLLOW = 40;
 
-    /** The window in which requests make a session busy, and how long it then stays busy. */
+    /**
+     * The window in which requests are counted to decide whether a session is busy enough to connect to the leader. The session then
+     * counts as busy for {@link #BUSY_AFTERMATH}.
+     */
     public static final Duration BUSY_WINDOW = Duration.ofSeconds(2);
 
     public static final Duration BUSY_AFTERMATH = Duration.ofSeconds(60);
-    /** The pause after a search for a node with memory for views, and after a move to one. */
+    /**
+     * The pause before the client looks again for a node with memory for its views, after it has found none. After it has found one and
+     * moved there, the pause is {@link #CAPACITY_MOVE_PAUSE}.
+     */
     public static final Duration CAPACITY_PAUSE = Duration.ofSeconds(5);
 
     public static final Duration CAPACITY_MOVE_PAUSE = Duration.ofSeconds(30);
-    /** How late a progress frame of the views may be. */
+    /** How late the periodic progress frame of the watch stream may be before the node counts as silent. */
     public static final Duration PROGRESS_GRACE = Duration.ofMillis(1_200);
     /**
      * How long the stream of the views or of an event feed may be silent. Also the minimum interval between two moves of the views
@@ -87,8 +115,8 @@ public final class Times {
     public static final Duration STALE_VIEW = SILENCE_TIMEOUT.plus(HELLO_TIMEOUT);
 
     /**
-     * How long the views stay at an outdated node. The longer time applies if the age of its state is unknown, or if all nodes are
-     * outdated.
+     * How long the views stay at a node whose state is outdated. {@link #LONG_STAY} applies instead if the age of that state is
+     * unknown, or if all nodes are outdated.
      */
     public static final Duration SHORT_STAY = Duration.ofMillis(500);
 

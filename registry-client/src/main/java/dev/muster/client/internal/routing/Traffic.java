@@ -3,7 +3,10 @@ package dev.muster.client.internal.routing;
 
 import org.jspecify.annotations.Nullable;
 
-/** What the router can move: the session, the views, or one call that is safe to repeat. */
+/**
+ * A stream or call that the router can move to another node: the session's stream, the stream of the views, or one call that is safe to
+ * repeat.
+ */
 public final class Traffic {
     final Runnable restart;
 
@@ -11,7 +14,10 @@ public final class Traffic {
     Route route;
     /** The leader when the traffic got its route; empty if unknown. */
     String leader = "";
-    /** When the wait for an answer began. {@code urgentNanos} is the earliest time at which a search for it may start. */
+    /**
+     * When the wait for an answer began. {@code urgentNanos} is the earliest time at which that wait may start a
+     * {@link SlowNodeSearch}.
+     */
     long sinceNanos;
 
     long urgentNanos;

@@ -23,19 +23,17 @@
  *
  * <h2>Following the term</h2>
  *
- * <p>A status, the hello of a session, and {@code NOT_LEADER} at the end of its stream name the leader and the term.
- * The router ignores a lower term. Nodes of 0.5.0 name the term only in their status; the router believes their other
- * reports, unless these name a leader that was just replaced. A new leader restarts all traffic that waits for the
- * former one.
+ * <p>Nodes report the leader and the term in their status, in the hello of a session, and in the error {@code NOT_LEADER} that ends a
+ * session's stream. The router ignores a lower term. Nodes of 0.5.0 name the term only in their status; the router believes their other
+ * reports, unless these name a leader that was just replaced. A new leader restarts all traffic that waits for the former one.
  *
  * <p>When a leader is lost, the TLS handshakes of its clients would take longer than the election. So a busy session (one with a
  * high request rate, see {@code RequestRate}) keeps a connection to a follower. After a change of the leader it resumes there, and
  * moves to the successor after a random time of 1.5 to 15 s. For 1 s, no search begins at a node that has named the new leader.
  *
- * <p>{@code Forwarder} ends forwarded streams as soon as it knows the successor, and the session resumes on the same
- * connection. The node itself repeats a forwarded renewal, or a write with a key, at the successor
- * ({@code RepeatableCall}), which also serves clients over HTTP. Other forwarded calls get one more second, in which a
- * leader that has handed over still answers them.
+ * <p>{@code Forwarder} ends forwarded streams as soon as it knows the successor, and the session resumes on the same connection. The
+ * node itself repeats a forwarded renewal, or a write with an idempotency key, at the successor ({@code RepeatableCall}), which also
+ * serves clients over HTTP. Other forwarded calls get one more second, in which a leader that has handed over still answers them.
  *
  * <h2>The search</h2>
  *
@@ -83,8 +81,8 @@
  *       have passed. Slow answers space the probes out.
  *   <li>At a shared address, further witnesses come more slowly while several handshakes are unanswered, or another
  *       node knows no leader either.
- *   <li>A connection that has never answered gets 1 s before the first probe. Each move without progress doubles the
- *       1 s of the search, up to 16 s.
+ *   <li>A connection that has never answered gets 1 s before the first probe. Each move that brings no answer doubles the time that the
+ *       client waits before the next move, from 1 s up to 16 s.
  *   <li>A session for which no caller waits searches only in the last 2.5 s of its lease. In a storm, a session waits
  *       6 s before it searches, except at the former leader.
  *   <li>A timer that fires late waits up to 0.1 s more, so that the client reads what arrived during its pause. If that

@@ -151,8 +151,8 @@ public final class ClientSession {
     }
 
     /**
-     * Continues the session that the client had before a restart, so that its instances and key sets stay. The higher generation of the
-     * next stream keeps the registry from executing what the old one may still deliver.
+     * Continues the session that the client had before a restart of its event loop, so that the session keeps its instances and key
+     * sets. The next stream has a higher generation, so the registry rejects requests that the old stream may still deliver.
      */
     public void continueFrom(ClientSession previous) {
         crashDetection = previous.crashDetection;
@@ -195,7 +195,7 @@ public final class ClientSession {
         return write;
     }
 
-    /** Submits a lookup for the leader. This never opens a session. Thread-safe. */
+    /** Submits a lookup that the leader has to answer, to be sent on the session's stream. This never opens a session. Thread-safe. */
     public void read(PendingRead read) {
         requests.read(read);
     }
@@ -229,8 +229,8 @@ public final class ClientSession {
     }
 
     /**
-     * Returns an error if renewals are overdue for something that has needed the session since this time of the loop's clock;
-     * otherwise empty. Thread-safe.
+     * Returns an error if the renewal of the lease is overdue; otherwise empty. {@code sinceNanos} is the time, by the loop's clock,
+     * since which the caller has needed the session; earlier time does not count. Thread-safe.
      */
     public Optional<MusterException> overdue(long sinceNanos) {
         long nanos = lease.overdueNanos(sinceNanos);
@@ -257,7 +257,7 @@ public final class ClientSession {
         return lease.validity();
     }
 
-    /** Returns the history to which the session belongs. */
+    /** Returns the cluster and epoch to which the session belongs. */
     public HistoryId history() {
         return history;
     }
@@ -325,7 +325,7 @@ public final class ClientSession {
         }
     }
 
-    /** Ends the session together with its cluster. */
+    /** Ends the session when the client leaves its cluster, and reports a refusal while only other clusters are serving. */
     private final class ClusterListener implements HomeCluster.Listener {
         @Override
         public void clusterLeft(String reason) {
@@ -477,8 +477,8 @@ public final class ClientSession {
         if (!Retry.HEDGED_CALL.isRetryable(failure.exception(from.address()).reason())) {
             listeners.forEach(SessionListener::renewalRejected);
         }
-        // Count only refused hellos. An open stream may be ended just because its token is older than that of the next
-        // stream.
+        // Count only refused hellos. A stream that was already open may be ended just because it still uses an old
+        // access token, while the next stream sends the new one.
         boolean refused = phase == Phase.CONNECTING && failure.isRefusal() && failures.isRefusedEverywhere();
         phase = Phase.BACKING_OFF;
         pausesIdly = !requests.awaitsAnswer();
@@ -499,7 +499,7 @@ public final class ClientSession {
         List.copyOf(listeners).forEach(listener -> listener.sessionRefused(refusal));
     }
 
-    /** Tells the router if an answer is due, and how urgently. */
+    /** Tells the router if the session is waiting for an answer, and how long it can wait before the router should probe the node. */
     private void reportWait() {
         if (phase == Phase.IDLE || phase == Phase.CLOSED) {
             return;

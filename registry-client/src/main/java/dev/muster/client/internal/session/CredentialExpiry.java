@@ -24,7 +24,7 @@ final class CredentialExpiry {
     private final Consumer<Duration> warning;
     private EventLoop.Timer timer = EventLoop.Timer.NONE;
     private long expiryNanos;
-    /** The next warning is due when less time remains. */
+    /** The next warning is due when the credential's remaining lifetime falls to this value. */
     private Duration threshold = FIRST_WARNING;
 
     /** {@code warning} receives the remaining time. */

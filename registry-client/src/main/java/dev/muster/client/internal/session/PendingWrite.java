@@ -10,11 +10,14 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write of a session that waits for its answer. The request is encoded when the write receives its sequence, and is
- * identical in every retransmission. Confined to the event loop, except for {@link #answer}.
+ * A write of a session that waits for its answer. The request is encoded when the write receives its sequence number, and is identical
+ * in every retransmission. Confined to the event loop, except for {@link #answer}.
  */
 public final class PendingWrite {
-    /** An empty deregistration. Every registry refuses it and records the refusal as the outcome of its sequence. */
+    /**
+     * Creates the request of a filler, a write that only uses up a sequence number. It is an empty deregistration, which every registry
+     * refuses, storing the refusal as the outcome for that number.
+     */
     private static final RequestFactory FILLER =
             history -> Request.newBuilder().setDeregister(DeregisterRequest.getDefaultInstance());
 
@@ -42,7 +45,8 @@ public final class PendingWrite {
     }
 
     /**
-     * Creates a write without an effect. It replaces a refused write, in case the refusal did not use up the sequence.
+     * Creates a write that has no effect and only uses up the sequence number. It takes the place of a refused write, in case the
+     * refusal has left that number unused.
      */
     static PendingWrite filler(long sequence) {
         PendingWrite filler = new PendingWrite(FILLER, false, 0);
@@ -59,7 +63,7 @@ public final class PendingWrite {
         return answer;
     }
 
-    /** Ends the write without an answer. Its fate is unknown if it was sent. */
+    /** Fails the write without an answer: with an unknown outcome if it was sent, otherwise as not applied. */
     void fail(String reason) {
         answer.completeExceptionally(
                 sendCount > 0
@@ -81,12 +85,12 @@ public final class PendingWrite {
         return deadlineNanos - now;
     }
 
-    /** Returns whether the write has a sequence, which it keeps until it is answered. */
+    /** Returns whether the write has a sequence number, which it keeps until it is answered. */
     boolean isSequenced() {
         return request != null;
     }
 
-    /** Encodes the request with its sequence. Returns its size in bytes. */
+    /** Encodes the request with its sequence number. Returns its size in bytes. */
     int assignSequence(long sequence, HistoryId history) {
         Request built = requestFactory
                 .create(history)
@@ -97,7 +101,7 @@ public final class PendingWrite {
         return built.getSerializedSize();
     }
 
-    /** Removes the sequence of a request that is too large to be sent. */
+    /** Removes the sequence number of a request that is too large to be sent. */
     void clearSequence() {
         request = null;
     }

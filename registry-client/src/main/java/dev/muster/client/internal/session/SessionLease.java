@@ -48,8 +48,9 @@ final class SessionLease {
     }
 
     /**
-     * Returns for how long no renewal has been acknowledged, if the lease may have ended in that time; 0 otherwise. The time counts
-     * from {@code wantedNanos} at the earliest, and leaves room for a first connection. Thread-safe.
+     * Returns for how long no renewal has been acknowledged, if that is so long that the lease may have expired; 0 otherwise. Time
+     * before {@code wantedNanos}, when the session was first needed, does not count, and at least the timeout of a first connection
+     * must have passed since then. Thread-safe.
      */
     long overdueNanos(long wantedNanos) {
         long now = loop.nanoTime();

@@ -10,7 +10,7 @@ public interface SessionListener {
     /** The session was lost, with everything registered in it. */
     void sessionLost();
 
-    /** The client has sent a hello or a keep-alive, which an acknowledgement has to follow. */
+    /** The client has sent a hello or a keep-alive, and now expects the registry to acknowledge the renewal of the lease. */
     default void renewalSent() {}
 
     /** A node has ended the stream for another reason than the lack of a leader, such as a quota. */
@@ -33,7 +33,10 @@ public interface SessionListener {
     /** Somebody else deregistered the given instance. */
     default void instanceRemoved(InstanceKey instance) {}
 
-    /** Another process may have replaced an instance while there was no stream. */
+    /**
+     * Asks the listener to check that its instance is still its own, because another process may have replaced it while the session had
+     * no stream.
+     */
     default void verifyNotReplaced() {}
 
     /** The client is closed, and there will be no further session. */

@@ -32,7 +32,10 @@ final class SessionRequests {
         /** The registry has answered a write. */
         void writeAnswered();
 
-        /** The stream or the session cannot execute requests for this reason. They keep waiting for their answers. */
+        /**
+         * A request was refused because of a problem with the stream or the session. Unanswered requests keep waiting for their
+         * answers.
+         */
         void requestsRefused(Error error);
     }
 
@@ -59,7 +62,7 @@ final class SessionRequests {
     /**
      * Creates an empty set of requests.
      *
-     * @param requestTimeout how long callers wait for a write, for messages
+     * @param requestTimeout how long callers wait for a write; used only in error messages
      * @param readTimeout how long a lookup waits for its answer
      * @param readFallback receives lookups that the session cannot answer
      * @param problem returns the current connection problem, to append to a message
@@ -81,7 +84,7 @@ final class SessionRequests {
         this.timeouts = new WriteTimeouts(loop, this::failExpired);
     }
 
-    /** See {@link WriteWindow#continueFrom}. */
+    /** Continues the sequence numbers of the writes from before a restart of the client; see {@link WriteWindow#continueFrom}. */
     void continueFrom(SessionRequests previous) {
         writes.continueFrom(previous.writes);
     }
@@ -104,7 +107,10 @@ final class SessionRequests {
         }
     }
 
-    /** Accepts the requests of all threads. Without an open stream, lookups go to the fallback. */
+    /**
+     * Takes over the requests that other threads have submitted. Without an open stream, lookups are passed to the read fallback, which
+     * sends them as separate calls.
+     */
     void accept(boolean isOpen) {
         acceptScheduled.set(false);
         for (PendingWrite write = writeInbox.poll(); write != null; write = writeInbox.poll()) {
@@ -142,7 +148,7 @@ final class SessionRequests {
         return !reads.isAllAnswered() || !writes.isIdle();
     }
 
-    /** Returns the first unanswered sequence. */
+    /** Returns the sequence number of the first unanswered write. */
     long ackBelow() {
         return writes.ackBelow();
     }

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  */
 final class StreamFailures {
     private final Supplier<List<String>> nodes;
-    /** Whether the last stream ended because the registry was missing a sequence. */
+    /** Whether the last stream ended because the registry found a gap in the sequence numbers of the writes. */
     private boolean sequenceMissed;
     /** The number of hellos that were refused for lack of permission. */
     private int refusals;
@@ -45,14 +45,14 @@ final class StreamFailures {
         sessionLost();
     }
 
-    /** Forgets a missed sequence, because the next failures concern another session. */
+    /** Forgets that the registry has reported a gap in the sequence numbers, because the next failures concern another session. */
     void sessionLost() {
         sequenceMissed = false;
     }
 
     /**
-     * Returns whether the session is lost. If a sequence is missing twice in a row although all writes were sent again,
-     * it cannot be recovered.
+     * Records why a stream ended, and returns whether the session is lost. It is lost if the registry does not know it, or reports a
+     * gap in the sequence numbers twice in a row although all writes were sent again.
      */
     boolean endSession(Reason cause) {
         boolean missedTwice = cause == Reason.REASON_OUT_OF_SEQUENCE && sequenceMissed;

@@ -15,25 +15,25 @@ import org.jspecify.annotations.Nullable;
 /**
  * The ordered window of a session's writes, a sliding window as in TCP. Confined to the event loop.
  *
- * <p>A write receives its sequence when it is first sent. From then on the window keeps it, and sends it again in order
- * on every new stream, until its answer arrives. This holds even if no caller waits any more, because a missing
- * sequence would block all later ones.
+ * <p>A write receives its sequence number when it is first sent. From then on the window keeps the write, and sends it again in order
+ * on every new stream, until its answer arrives. This holds even if no caller waits any more, because a missing number would block all
+ * later ones.
  *
- * <p><b>Refused writes.</b> A refusal can have two causes. If the registry's state caused it, it is the outcome of the
- * sequence. If a node was too busy to accept the write, the sequence is still unused. The client cannot distinguish the
- * two until the registry has executed a later sequence. Until then a filler, a write without an effect, takes the place
- * of the refused write. The filler is sent only if the sequence turns out to be missing, or if fillers occupy so much
- * of the window that there would soon be no room for writes.
+ * <p><b>Refused writes.</b> A refusal can have two causes. If the registry's state caused it, the refusal is the stored outcome for
+ * that sequence number. If a node was too overloaded to accept the write, the number is still unused. The client cannot distinguish the
+ * two until the registry has executed a later write. Until then a filler, a write without an effect, takes the place of the refused
+ * write. The filler is sent only if the number turns out to be missing, or if fillers occupy so much of the window that there would
+ * soon be no room for writes.
  */
 final class WriteWindow {
     /** The largest request that the registry accepts, in bytes. */
     static final int MAX_REQUEST_BYTES = 64 << 10;
     /**
-     * The maximum distance between the first unanswered write and the next sequence. The registry stores the outcome of
-     * each of them; this is its default limit.
+     * The maximum distance between the sequence number of the first unanswered write and the next number to assign. The registry stores
+     * the outcome of each write in between, and this is its default limit for stored outcomes.
      */
     static final int MAX_UNANSWERED = 4096;
-    /** Fillers are sent when the first unanswered sequence is this far behind. */
+    /** When this many sequence numbers of the window are in use, a filler (a no-op in place of a refused write) is sent to free space. */
     static final int FILLER_THRESHOLD = MAX_UNANSWERED / 2;
     /** The maximum number of writes that wait to be sent. */
     static final int MAX_QUEUED = 1 << 16;
@@ -48,12 +48,13 @@ final class WriteWindow {
     private final Map<Long, PendingWrite> unanswered = new LinkedHashMap<>();
 
     private long nextSequence = 1;
-    /** The last filler that was sent to free space in the window. */
+    /** The sequence number of the last filler (a no-op in place of a refused write) that was sent to free space in the window. */
     private long lastSentFiller;
 
     /**
-     * Continues the sequence of the window before a restart of the client. Fillers take the place of its unanswered writes: the
-     * registry ignores a filler if it has executed the write, and otherwise never executes that write.
+     * Continues the sequence numbers of the window from before a restart of the client. Each unanswered write is replaced by a filler,
+     * a no-op with the same number. If the registry has executed the write, it ignores the filler; otherwise the filler uses up the
+     * number, and the write is never executed.
      */
     void continueFrom(WriteWindow previous) {
         nextSequence = previous.nextSequence;
@@ -95,7 +96,10 @@ final class WriteWindow {
         return unanswered.isEmpty();
     }
 
-    /** Returns whether no caller waits for any write. A filler may stay without an answer for ever. */
+    /**
+     * Returns whether no caller waits for any write. Fillers (no-ops in place of refused writes) do not count, because they may never
+     * be answered.
+     */
     boolean isIdle() {
         for (PendingWrite write : unanswered.values()) {
             if (!write.isFiller()) {
@@ -105,13 +109,13 @@ final class WriteWindow {
         return outbox.stream().allMatch(write -> write.isDone() || write.isFiller());
     }
 
-    /** Returns the write with this sequence; null if it is answered. */
+    /** Returns the write with this sequence number; null if it is answered. */
     @Nullable
     PendingWrite unanswered(long sequence) {
         return unanswered.get(sequence);
     }
 
-    /** Records that the registry executed this sequence, and therefore all before it. */
+    /** Records that the registry has executed the write with this sequence number, and therefore all earlier ones. */
     void executed(long sequence, PendingWrite write) {
         unanswered.remove(sequence, write);
         Iterator<Map.Entry<Long, PendingWrite>> before = unanswered.entrySet().iterator();
@@ -126,7 +130,7 @@ final class WriteWindow {
         }
     }
 
-    /** Records that a node refused this sequence. The sequence may still be unused, so a filler takes its place. */
+    /** Records that a node has refused the write. Its sequence number may still be unused, so a no-op write (a filler) takes its place. */
     void refused(long sequence, PendingWrite write) {
         unanswered.put(sequence, write.isFiller() ? write : PendingWrite.filler(sequence));
         if (sequence == lastSentFiller) {
@@ -134,7 +138,7 @@ final class WriteWindow {
         }
     }
 
-    /** Removes a sequence whose session does not exist any more. */
+    /** Removes the write with this sequence number, because its session no longer exists. */
     void forget(long sequence) {
         unanswered.remove(sequence);
     }
@@ -193,7 +197,10 @@ final class WriteWindow {
         frame.setAckBelow(ackBelow());
     }
 
-    /** Sends the last filler before the first unanswered write. Its answer also settles all fillers before it. */
+    /**
+     * Frees the start of the window if fillers (no-ops in place of refused writes) occupy it. Sends only the last of these fillers,
+     * because its answer also proves that the sequence numbers of the earlier ones are used up.
+     */
     private void sendFiller(ClientFrame.Builder frame) {
         PendingWrite last = null;
         for (Map.Entry<Long, PendingWrite> entry : unanswered.entrySet()) {
@@ -208,7 +215,7 @@ final class WriteWindow {
         }
     }
 
-    /** Returns the first unanswered sequence. Everything below it is acknowledged to the registry. */
+    /** Returns the sequence number of the first unanswered write. The client acknowledges all lower numbers to the registry. */
     long ackBelow() {
         return unanswered.isEmpty()
                 ? nextSequence
@@ -216,8 +223,8 @@ final class WriteWindow {
     }
 
     /**
-     * Assigns the next sequence to the write. If the write cannot be encoded or is too large, it fails, and the next
-     * write gets the sequence.
+     * Assigns the next sequence number to the write, and returns true. If the write cannot be encoded or is too large, fails it and
+     * returns false; the next write then gets the number.
      */
     private boolean assignSequence(PendingWrite write, HistoryId history) {
         int size;

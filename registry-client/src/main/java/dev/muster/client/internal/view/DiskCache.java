@@ -85,7 +85,7 @@ public final class DiskCache {
         }
     }
 
-    /** Writes the lists whose tasks a restart of the client may have lost. */
+    /** Schedules all unwritten lists for writing again, because a restart of the client may have lost their write tasks. */
     public void resume() {
         unwritten.keySet().forEach(this::writeLater);
     }

@@ -68,15 +68,15 @@ public final class LiveView implements ServiceView {
     private boolean diskRead;
     private boolean diskAnswered;
     private long diskAnswerNanos;
-    /** The header of the last frame, while the copy waits for the comparison with the stored list. */
+    /** The header of the last frame, kept while the stored list is read from disk to be compared with the node's list; otherwise null. */
     private @Nullable Header uncompared;
 
     private boolean writeScheduled;
     private long lastWriteNanos;
-    /** Whether the last write contained the time of confirmation. */
+    /** Whether the last write to the disk cache included the time at which the list was confirmed. */
     private boolean lastWriteHadAge;
 
-    /** States that the list was complete up to a revision at a time of the loop's clock. */
+    /** The revision up to which the list is known to be complete, and when that was last confirmed, by the loop's clock. */
     private record Confirmation(long revision, boolean ageKnown, long nanos) {}
 
     public LiveView(
@@ -223,10 +223,10 @@ public final class LiveView implements ServiceView {
     }
 
     /**
-     * Returns whether the node's list is older than the list stored on disk, which then stays in use. A node that a majority has
-     * confirmed belongs to the present cluster, whatever the history of the stored list was. In the same epoch it may still lag,
-     * unless that confirmation is later than the read of the stored list. A lower revision then means that all nodes were reset to
-     * an earlier copy of their data.
+     * Returns whether the node's list is older than the list stored on disk, which then stays in use. If the epochs differ, the list of
+     * a node that a majority has recently confirmed is never older, because that node belongs to the current cluster. In the same
+     * epoch, a lower revision is older, unless a majority has confirmed the node after the stored list was read: then the node does not
+     * lag, but all nodes were reset to an earlier copy of their data.
      */
     private boolean isCopyOlderThan(ServiceSnapshot stored, Header header) {
         Position position = stored.position();
@@ -289,8 +289,8 @@ public final class LiveView implements ServiceView {
     }
 
     /**
-     * Writes the list if the last write is older than {@code pause}. A changing list is otherwise written when that
-     * time has passed; the latest of several changes is then written.
+     * Writes the list to the disk cache if the last write is older than {@code pause}. Otherwise, if the list has changed, schedules a
+     * write for the end of the pause, which stores the list as it is then.
      */
     private void scheduleWrite(Duration pause) {
         if (cache == null || writeScheduled) {
@@ -344,8 +344,8 @@ public final class LiveView implements ServiceView {
     }
 
     /**
-     * Returns the confirmation after a frame. A frame contains the age of the node's own state. A frame that is older than the copy still
-     * confirms the list as of that time.
+     * Returns the revision and time up to which the list is confirmed after a frame. The time is now minus the age of the node's state,
+     * which the header contains. If an earlier frame has confirmed a later time, that time is kept.
      */
     private Confirmation confirmation(Header header) {
         Confirmation before = confirmation;

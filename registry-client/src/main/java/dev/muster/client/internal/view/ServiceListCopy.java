@@ -41,25 +41,26 @@ public final class ServiceListCopy {
         GAP
     }
 
-    /** Accepts the next complete list from any history. */
+    /** Makes the copy accept the next complete list, whatever its cluster, epoch and revision. */
     void acceptAnyHistory() {
         acceptsAnyHistory = true;
         clearToken();
     }
 
     /**
-     * Discards the resume token, so that the next subscription starts with a complete list. The copy accepts it only if
-     * it is not older.
+     * Discards the resume token, so that the next subscription starts with a complete list. The copy still rejects that list if it is
+     * older than its own.
      */
     void clearToken() {
         token = ByteString.EMPTY;
     }
 
     /**
-     * Returns a copy with this list and no token, which replaces one that a restart of the client may have left half updated.
+     * Returns a new copy with this list and no resume token. It replaces this copy, which a restart of the client may have left half
+     * updated.
      *
      * @param revision up to which the list is known to be current
-     * @param keepsHistory whether the client is still bound to the history of the list
+     * @param keepsHistory whether the client still uses the cluster and epoch of the list
      */
     ServiceListCopy resetTo(ServiceSnapshot list, long revision, boolean keepsHistory) {
         ServiceListCopy reset = new ServiceListCopy();

@@ -66,8 +66,8 @@ import org.slf4j.LoggerFactory;
 public final class WatchStream {
 
     /**
-     * The pause before a view is requested again that the node refused for lack of capacity or of a permission. Many
-     * views may be in this state.
+     * The pause before the client subscribes again to a view that the node has refused for lack of resources or of a permission. It is
+     * long, because many views may have been refused.
      */
     static final Duration RESUBSCRIBE_PAUSE = Duration.ofSeconds(5);
 
@@ -91,13 +91,13 @@ public final class WatchStream {
     /** Why the last stream ended; null after a success. */
     private @Nullable MusterException problem;
 
-    /** The number of streams to nodes that were not current, since the last frame of a current one. */
+    /** The number of streams that have reached a node with outdated state, since the last frame from an up-to-date node. */
     private int oldNodes;
 
     /** When the last stream failed that had served a view, by the loop's clock. */
     private long movedNanos;
 
-    /** When a current node last sent a frame, or the first view was added, by the loop's clock. */
+    /** When an up-to-date node last sent a frame, or the first view was added, by the loop's clock. */
     private volatile long confirmedNanos;
 
     private volatile boolean hasViews;
@@ -111,8 +111,8 @@ public final class WatchStream {
         this.monitor = connections.monitor();
         this.clientName = clientName;
         this.backoff = nodePool.newBackoff();
-        // Reopen the stream when a view is permitted: a stream keeps the token with which it was opened, and the
-        // permission may have come with a new one.
+        // Reopen the stream when a denied view becomes permitted: a stream keeps the access token with which it was
+        // opened, and the permission may have come with a new token.
         this.denied = new DeniedViews(
                 loop,
                 RESUBSCRIBE_PAUSE,
@@ -350,7 +350,7 @@ public final class WatchStream {
 
         /**
          * Returns how long the node may be silent before the views move. Moves are at least {@link Times#SILENCE_TIMEOUT} apart,
-         * because all nodes may be overloaded, and each move adds to that.
+         * because all nodes may be overloaded, and each move adds load.
          */
         private Duration silenceTimeout() {
             if (progressMillis <= 0) {
@@ -450,8 +450,8 @@ public final class WatchStream {
                 return;
             }
             if (view == null || Retry.ANY_CALL.isRetryable(error.getReason())) {
-                // The node cannot serve this view now, and probably not the others either. Another node resumes all of
-                // them.
+                // The node cannot serve this view now, and probably not the other views either. End the stream, so that
+                // all views resume at another node.
                 fail(error);
                 return;
             }
