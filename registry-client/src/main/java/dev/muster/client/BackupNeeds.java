@@ -8,8 +8,14 @@ import java.util.Optional;
  *
  * @param keyspaces the need for changes of keyspaces and of the feature level; it also has the position of the node
  * @param access the need for changes of access; empty if the node does not tell, like those of release 0.7.0
+ * @param temporary whether the node deletes its data when it stops, as in development mode, so that it needs no backup
  */
-public record BackupNeeds(BackupNeed keyspaces, Optional<Access> access) {
+public record BackupNeeds(BackupNeed keyspaces, Optional<Access> access, boolean temporary) {
+    /** Describes a node that keeps its data. */
+    public BackupNeeds(BackupNeed keyspaces, Optional<Access> access) {
+        this(keyspaces, access, false);
+    }
+
     /**
      * The roles, principals and credentials of a node. Immutable.
      *

@@ -96,7 +96,7 @@ final class DevMode {
         if (config.bridges().dns()) {
             lines.add("  DNS:      " + config.listenDns());
         }
-        lines.add("  Data:     " + config.data() + (config.data().equals(temporary) ? ", deleted at the end" : ""));
+        lines.add("  Data:     " + config.data() + (config.temporary() ? ", deleted at the end" : ""));
         lines.add("");
         lines.add("Try in another terminal:");
         lines.add("");

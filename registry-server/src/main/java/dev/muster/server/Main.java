@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server;
-import dev.muster.server.memory.HeapTrimmer;
 
 import dev.muster.config.node.ConfigException;
 import dev.muster.config.node.DevSettings;
 import dev.muster.server.config.EffectiveConfig;
 import dev.muster.server.config.ExitCode;
 import dev.muster.server.config.ServerConfigLoader;
+import dev.muster.server.memory.HeapTrimmer;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.List;

@@ -12,6 +12,7 @@ import dev.muster.cli.output.KeySetView;
 import dev.muster.cli.output.KeyspaceView;
 import dev.muster.cli.output.LedgerView;
 import dev.muster.cli.output.Output;
+import dev.muster.client.BackupNeeds;
 import dev.muster.client.Key;
 import dev.muster.client.KeyLedger;
 import dev.muster.client.KeySet;
@@ -22,6 +23,7 @@ import dev.muster.client.KeyspaceOverview;
 import dev.muster.client.KeyspaceSpec;
 import dev.muster.client.KeyspaceUpdate;
 import dev.muster.client.Keyspaces;
+import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import java.math.BigInteger;
 import java.util.List;
@@ -104,7 +106,7 @@ final class KeysCommand {
                         .printMessage("the keyspace begins closed, because its name may have issued numbers before the "
                                 + "restore; if it never has, resume it from " + next(created));
             }
-            showOutlook(details);
+            showOutlook(details, keepsItsData(client));
             warnOfShortLife(details);
         });
     }
@@ -207,7 +209,7 @@ final class KeysCommand {
             if (next(advanced.info()).compareTo(to) > 0 && advanced.info().width() < MIN_WIDTH_WITH_EPOCH) {
                 context.output().printMessage("the keyspace was above " + to + " already, and never goes back");
             }
-            showOutlook(advanced);
+            showOutlook(advanced, true);
             context.output().printMessage("running clients keep the lower numbers that they have, until they restart");
             context.output().printMessage(NEW_BACKUP);
         });
@@ -241,7 +243,7 @@ final class KeysCommand {
                     ? client.keyspaces().details(name)
                     : client.keyspaces().update(name, update);
             showChange(updated, "ends with", updated.info().max());
-            showOutlook(updated);
+            showOutlook(updated, true);
             warnOfShortLife(updated);
             if (update.rate().isPresent()) {
                 context.output().printMessage(NEW_BACKUP);
@@ -330,9 +332,20 @@ final class KeysCommand {
                 .ifPresent(text -> context.output().printMessage("warning: " + text));
     }
 
-    private void showOutlook(KeyspaceDetails keyspace) {
+    /** Returns false for a node in development mode. The change is already done, so a failure of this question must not fail the command. */
+    private static boolean keepsItsData(MusterClient client) {
+        try {
+            return client.cluster().backupNeeds().filter(BackupNeeds::temporary).isEmpty();
+        } catch (MusterException e) {
+            return true;
+        }
+    }
+
+    private void showOutlook(KeyspaceDetails keyspace, boolean mentionsRestore) {
         Output output = context.output();
-        if (keyspace.rate().isPresent()) {
+        if (!mentionsRestore) {
+            keyspace.rate().map(KeyspaceView::lifetime).ifPresent(output::printMessage);
+        } else if (keyspace.rate().isPresent()) {
             output.printMessage(
                     KeyspaceView.outlook(keyspace.info(), keyspace.rate().get()));
         } else if (output.isTable() && keyspace.info().width() < MIN_WIDTH_WITH_EPOCH) {

@@ -18,6 +18,7 @@ import java.util.Optional;
  *
  * @param node the name of this node, one of {@code peers}
  * @param data the absolute path of the data folder, which contains all durable data of the node
+ * @param temporary whether {@code data} is deleted when the node stops, as in development mode
  * @param listen the address of the client port; the Raft and HTTP ports listen on the same host
  * @param advertise the host at which other nodes reach this node
  * @param cluster the cluster name, equal on all nodes
@@ -42,6 +43,7 @@ import java.util.Optional;
 public record ServerConfig(
         String node,
         Path data,
+        boolean temporary,
         HostPort listen,
         String advertise,
         String cluster,

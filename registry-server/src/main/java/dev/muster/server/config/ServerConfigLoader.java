@@ -39,12 +39,14 @@ public final class ServerConfigLoader {
      * @throws ConfigException if the configuration is invalid; contains all problems
      */
     public static EffectiveConfig load(List<String> arguments, Map<String, String> environment) {
-        return new ServerConfigLoader(Settings.read(arguments, environment)).load();
+        return new ServerConfigLoader(Settings.read(arguments, environment)).load(false);
     }
 
     /** Like {@link #load(List, Map)}, for {@code muster server --dev}; {@code temporary} is the default data folder. */
     public static EffectiveConfig loadDev(List<String> arguments, Map<String, String> environment, Path temporary) {
-        return new ServerConfigLoader(DevSettings.read(arguments, environment, temporary)).load();
+        Settings settings = DevSettings.read(arguments, environment, temporary);
+        return new ServerConfigLoader(settings)
+                .load(settings.get(SettingKeys.DATA).equals(temporary));
     }
 
     /** The help text: one line for each setting. */
@@ -56,18 +58,19 @@ public final class ServerConfigLoader {
                 .collect(Collectors.joining("\n"));
     }
 
-    private EffectiveConfig load() {
+    private EffectiveConfig load(boolean isTemporary) {
         NodeRules.apply(settings);
-        ServerConfig config = build();
+        ServerConfig config = build(isTemporary);
         settings.throwIfInvalid();
         return new EffectiveConfig(config, settings.all(), settings.warnings());
     }
 
-    private ServerConfig build() {
+    private ServerConfig build(boolean isTemporary) {
         String node = settings.get(SettingKeys.NODE);
         return new ServerConfig(
                 node,
                 settings.get(SettingKeys.DATA),
+                isTemporary,
                 settings.get(SettingKeys.LISTEN),
                 settings.get(SettingKeys.ADVERTISE),
                 settings.get(SettingKeys.CLUSTER),

@@ -68,7 +68,9 @@ final class G1Heap implements ShrinkableHeap {
             VMOption interval = options.getVMOption(INTERVAL);
             return interval.isWriteable()
                     && interval.getOrigin() == VMOption.Origin.DEFAULT
-                    && options.getVMOption("G1PeriodicGCInvokesConcurrent").getValue().equals("true");
+                    && options.getVMOption("G1PeriodicGCInvokesConcurrent")
+                            .getValue()
+                            .equals("true");
         } catch (IllegalArgumentException unknownOption) {
             return false;
         }

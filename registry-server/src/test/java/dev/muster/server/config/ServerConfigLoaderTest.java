@@ -71,6 +71,7 @@ final class ServerConfigLoaderTest {
                 .isEqualTo(new ServerConfig(
                         "n1",
                         Path.of("/data"),
+                        false,
                         new HostPort("127.0.0.1", 7440),
                         "127.0.0.1",
                         "muster",
@@ -167,6 +168,7 @@ final class ServerConfigLoaderTest {
         return new ServerConfig(
                 "n2",
                 Path.of("/other"),
+                false,
                 new HostPort("0.0.0.0", 7450),
                 "10.0.0.2",
                 "blue",

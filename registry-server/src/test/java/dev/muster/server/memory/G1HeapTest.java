@@ -51,7 +51,8 @@ class G1HeapTest {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of(options));
-        command.addAll(List.of("-Xms16m", "-Xmx1g", "-cp", System.getProperty("java.class.path"), Burst.class.getName()));
+        command.addAll(
+                List.of("-Xms16m", "-Xmx1g", "-cp", System.getProperty("java.class.path"), Burst.class.getName()));
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())

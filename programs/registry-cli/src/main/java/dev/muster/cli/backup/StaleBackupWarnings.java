@@ -55,6 +55,9 @@ public final class StaleBackupWarnings {
             if (needs.isEmpty() && failure.isPresent()) {
                 throw failure.get();
             }
+            if (needs.stream().anyMatch(BackupNeeds::temporary)) {
+                return List.of();
+            }
             RegisteredBackups.Listed listed = RegisteredBackups.list(client);
             needs.removeIf(need -> need.keyspaces().position().epochId() != listed.epochId());
             List<BackupNeed> keyspaces =

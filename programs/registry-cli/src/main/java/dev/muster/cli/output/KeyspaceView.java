@@ -72,12 +72,16 @@ public final class KeyspaceView {
         return document;
     }
 
+    /** Says how long the range lasts. */
+    public static String lifetime(KeyspaceRate rate) {
+        return "at " + rate.perSecond() + " numbers a second, the range lasts "
+                + rate.lastsUntil().map(end -> "until " + Columns.seconds(end)).orElse("more than 200 years");
+    }
+
     /** Says how long the range lasts, and what a restore does. */
     public static String outlook(KeyspaceInfo keyspace, KeyspaceRate rate) {
-        String lasts = "at " + rate.perSecond() + " numbers a second, the range lasts "
-                + rate.lastsUntil().map(end -> "until " + Columns.seconds(end)).orElse("more than 200 years");
         Key next = keyspace.next().orElse(keyspace.max());
-        return lasts
+        return lifetime(rate)
                 + rate.safePoint()
                         .map(point -> "; a restore now would skip "
                                 + point.toBigInteger().subtract(next.toBigInteger()) + " numbers and continue with "

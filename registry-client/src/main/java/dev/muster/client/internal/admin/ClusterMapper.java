@@ -87,7 +87,8 @@ final class ClusterMapper {
                 need.getNewKeyspacesClosed());
         BackupNeeds.Access access = new BackupNeeds.Access(
                 need.getAccess().getRevision(), need.getAccess().getFingerprint());
-        return Optional.of(new BackupNeeds(keyspaces, need.hasAccess() ? Optional.of(access) : Optional.empty()));
+        return Optional.of(new BackupNeeds(
+                keyspaces, need.hasAccess() ? Optional.of(access) : Optional.empty(), need.getTemporary()));
     }
 
     static List<Member> members(List<dev.muster.v1.Member> members) {

@@ -95,7 +95,8 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     private StatusResponse statusWithBackupNeed() {
         return status().toBuilder()
-                .setBackupNeed(sent.addTo(CriticalChanges.need(replica.state())))
+                .setBackupNeed(sent.addTo(CriticalChanges.need(replica.state())).toBuilder()
+                        .setTemporary(info.temporary()))
                 .build();
     }
 

@@ -8,5 +8,11 @@ package dev.muster.server.rpc.service;
  * @param storageId the id of the data folder
  * @param groupId the Raft group, which is part of resume tokens
  * @param version the release
+ * @param temporary whether the node deletes its data when it stops
  */
-public record NodeInfo(String node, String storageId, String groupId, String version) {}
+public record NodeInfo(String node, String storageId, String groupId, String version, boolean temporary) {
+    /** Describes a node that keeps its data. */
+    public NodeInfo(String node, String storageId, String groupId, String version) {
+        this(node, storageId, groupId, version, false);
+    }
+}
