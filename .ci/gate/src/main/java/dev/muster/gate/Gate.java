@@ -145,12 +145,9 @@ public final class Gate {
         }
         if (selection.isRelease()) {
             progress.once(
-                    "./mvnw verify with JDK 25",
-                    () -> verifyClone("verify-25", System.getProperty("gate.jdk25"), equipped, options));
-            progress.once(
-                    "./mvnw verify with the newest JDK",
-                    () -> plain.succeeds(".ci/newest-jdk", List.of(WORK + "/newest-jdk"))
-                            && verifyClone("verify-newest", WORK + "/newest-jdk/jdk", equipped, options));
+                    "README with JDK 25",
+                    () -> followReadme("readme-25", System.getProperty("gate.jdk25"), equipped, options));
+            progress.once("README, TLS and crash detection with the newest JDK", () -> tryNewestJdk(equipped, options));
         }
         for (Map.Entry<Area, List<String>> area : CHECKOUT.mutants(tests).entrySet()) {
             if (selection.has(Level.NIGHTLY, area.getKey())) {
@@ -161,25 +158,46 @@ public final class Gate {
         }
     }
 
-    /**
-     * Runs {@code ./mvnw verify} with another JDK, and returns whether all tests have passed. It runs in a clone, because the
-     * coverage report needs the classes of the checkout unchanged.
-     */
-    private boolean verifyClone(String step, String jdk, Shell equipped, List<String> options) {
-        Path clone = WORK.resolve(step);
-        if (!plain.succeeds("git clone --quiet --shared .", List.of(clone.toString()))) {
+    private boolean tryNewestJdk(Shell equipped, List<String> options) {
+        String jdk = WORK + "/newest-jdk/jdk";
+        if (!plain.succeeds(".ci/newest-jdk", List.of(WORK + "/newest-jdk"))
+                || !followReadme("readme-newest", jdk, equipped, options)) {
             return false;
         }
-        Findings findings = progress.findings;
-        int failures = findings.all(Findings.Kind.FAILED).size();
-        TestRunner runner =
-                new TestRunner(new Checkout(clone), tests, equipped.in(clone).withJdk(jdk), options, results, findings);
-        boolean ended = runner.judge(
-                step,
-                testsOf(Level.UNIT),
-                () -> plain.in(clone).withJdk(jdk).succeeds("./mvnw verify " + TestRunner.GO_ON, List.of()));
-        // The failed step tells with which JDK a test has failed.
-        return ended && findings.all(Findings.Kind.FAILED).size() == failures;
+        boolean failsOverWithTls = new Newcomer(plain, WORK.resolve("readme-newest"), jdk)
+                .succeeds("./deploy/quickstart.sh --secure --stop --dir deploy/target/secure");
+        List<TestCase> crashes = tests.stream()
+                .filter(test -> test.className().endsWith(".CrashDetectionTest"))
+                .toList();
+        TestRunner runner = new TestRunner(CHECKOUT, tests, equipped.withJdk(jdk), options, results, progress.findings);
+        return addsNoFailure(() -> runner.run(crashes, List.of())) && failsOverWithTls;
+    }
+
+    /**
+     * Runs the two commands of the README as a {@link Newcomer}, and returns whether both have passed. The tests run while the cluster of
+     * the quick start is still up.
+     */
+    private boolean followReadme(String step, String jdk, Shell equipped, List<String> options) {
+        Newcomer user = new Newcomer(plain, WORK.resolve(step), jdk);
+        if (!user.prepare()) {
+            return false;
+        }
+        Path clone = user.sources();
+        TestRunner runner = new TestRunner(
+                new Checkout(clone), tests, equipped.in(clone).withJdk(jdk), options, results, progress.findings);
+        try {
+            return user.succeeds("./deploy/quickstart.sh")
+                    && addsNoFailure(() -> runner.judge(
+                            step, testsOf(Level.UNIT), () -> user.succeeds("./mvnw verify " + TestRunner.GO_ON)));
+        } finally {
+            user.succeeds("./deploy/cluster.sh down");
+        }
+    }
+
+    /** Runs tests, and returns whether all have passed. A step that fails for that reason tells with which JDK a test has failed. */
+    private boolean addsNoFailure(BooleanSupplier run) {
+        int failures = progress.findings.all(Findings.Kind.FAILED).size();
+        return run.getAsBoolean() && progress.findings.all(Findings.Kind.FAILED).size() == failures;
     }
 
     /** Tasks come first, because the quick start leaves class archives that make the tests of the distribution faster. */
