@@ -16,7 +16,7 @@ public interface Suite {
     static List<Suite> all(Scale scale) {
         return Stream.<List<Suite>>of(
                         LoadSuite.all(),
-                        List.of(new FirstMinuteSuite(scale.fleetSize())),
+                        List.of(new FirstMinuteSuite(scale.fleetSize()), new BurstMemorySuite()),
                         List.of(
                                 new RestartSuite(),
                                 new CatchUpSuite(10 * scale.services()),
