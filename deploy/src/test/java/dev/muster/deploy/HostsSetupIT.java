@@ -175,6 +175,11 @@ final class HostsSetupIT {
         assertThat(operate("muster status"))
                 .contains("backup in delta:/var/backups/muster")
                 .doesNotContain("has ended");
+        // The host has called with its revoked certificates until "add" replaced them. That problem ends 75 s after the last call.
+        await("no refused certificate")
+                .atMost(RackCluster.SOON)
+                .pollInterval(Duration.ofSeconds(5))
+                .untilAsserted(() -> cluster.succeeds("status"));
     }
 
     private void removedHostCannotRegister() throws Exception {
