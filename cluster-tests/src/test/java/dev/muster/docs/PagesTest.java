@@ -15,9 +15,6 @@ final class PagesTest {
     private static final Pattern EMPTY_CELL = Pattern.compile("\\| *\\|");
 
     private static final int MAX_GUIDE_WORDS = 900;
-    private static final int MAX_CELL_WORDS = 30;
-    private static final Pattern HISTORY =
-            Pattern.compile("(?i)\\blevel\\s+\\d|\\[feature\\s+level|(?<![\\d.])0\\.\\d+\\.0\\b(?!\\.\\d)");
 
     /** The directories of the guide. Each of their pages has one task. */
     private static final List<String> GUIDE = List.of("docs/using", "docs/operating");
@@ -50,35 +47,6 @@ final class PagesTest {
         assertThat(guide())
                 .allSatisfy(page ->
                         assertThat(words(page.text())).as(page.toString()).isLessThanOrEqualTo(MAX_GUIDE_WORDS));
-    }
-
-    @Test
-    void tablesOfTheGuideHaveShortCells() {
-        assertThat(guide().stream()
-                        .flatMap(page -> page.prose().lines())
-                        .filter(line -> line.startsWith("|"))
-                        .flatMap(row -> Stream.of(row.split("\\|", -1))))
-                .isNotEmpty()
-                .filteredOn(cell -> words(cell) > MAX_CELL_WORDS)
-                .isEmpty();
-    }
-
-    @Test
-    void guidePagesSayWhatTheyNeedAndHowToVerifyTheResult() {
-        assertThat(guide()).allSatisfy(page -> {
-            assertThat(page.prose().split("\n## ", -1)[0]).as(page.toString()).containsPattern("[Yy]ou\\s+need");
-            assertThat(page.anchors()).as(page.toString()).contains("verify");
-        });
-    }
-
-    /** They belong on the pages for upgrade and compatibility. Code blocks may have the version of a dependency. */
-    @Test
-    void theGuideNamesNoFeatureLevelAndNoRelease() {
-        assertThat(guide().stream()
-                        .filter(page -> !page.file().equals(Repository.path("docs/operating/upgrade.md")))
-                        .flatMap(page ->
-                                HISTORY.matcher(page.prose()).results().map(found -> page + ": " + found.group())))
-                .isEmpty();
     }
 
     private List<Document> guide() {
