@@ -601,6 +601,7 @@
         <module>integrations/tests/spring-jar</module>
         <module>benchmarks/eureka</module>
         <module>examples</module>
+        <module>examples/greeter</module>
       </modules>
     </profile>
     <profile>
