@@ -164,7 +164,7 @@ public final class Fleet {
                 + (long) LOSS_BYTES * journal.losses().weight());
     }
 
-    /** Throws if there is no room for the history and so many further bytes. */
+    /** Reserves memory for the history plus {@code bytes} in the memory budget. Throws if the budget has no room. */
     private void reserve(long bytes) {
         if (!budget.derived().reserve(journal.heapBytes() + bytes)) {
             throw new ReplicaException(budget.refusal("the overview of all services and hosts"));

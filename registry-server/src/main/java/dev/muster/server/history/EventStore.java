@@ -148,7 +148,9 @@ final class EventStore {
         target.sync(replica.state().settings().getMaxEvents() / 2);
     }
 
-    /** Appends the events of the ring that are behind the last one in the files and before {@code end}. */
+    /**
+     * Appends the events of the ring that are newer than the last one in the files, up to the sequence number {@code end} (exclusive).
+     */
     private static void appendFromRing(EventFiles target, EventRing ring, long end) throws IOException {
         if (target.last() + 1 >= end) {
             return;

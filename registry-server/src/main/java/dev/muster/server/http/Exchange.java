@@ -132,7 +132,7 @@ public final class Exchange {
         return RequestBody.decode(Objects.requireNonNull(body, "the handler has returned"), headers);
     }
 
-    /** The handler has returned. A request that waits keeps only what was parsed. */
+    /** Releases the request body after the handler has returned, so that a waiting request retains only its parsed form. */
     void dropBody() {
         body = null;
     }

@@ -42,7 +42,10 @@ final class MajorityRestart {
      */
     static final int MAX_TOLD_LEASES = 1_000;
 
-    /** The terms that began while a member was away, and when it learned of the last one. */
+    /**
+     * The downtime of a member: the terms above {@code storedTerm} and up to {@code firstTerm} began while it was down. {@code end} is
+     * the time at which it learned of the leader of {@code firstTerm}.
+     */
     private record Absence(long storedTerm, long firstTerm, long end) {
         boolean includes(long term) {
             return storedTerm < term && term <= firstTerm;

@@ -61,7 +61,7 @@ final class ReturningSessions {
         if (returns.size() < FLEET) {
             return now - start < gracePeriod;
         }
-        // The last clients of a long return have failed most often, and come slowly.
+        // Widen the window as the reconnect storm goes on: its last clients have failed most often, and so reconnect slowly.
         long tail = Math.max(WINDOW.toNanos(), (returns.element() - start) / 2);
         return now - returns.element() < Math.max(tail, gracePeriod);
     }

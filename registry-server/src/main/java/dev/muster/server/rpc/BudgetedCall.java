@@ -255,7 +255,7 @@ final class BudgetedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
             waiting = List.copyOf(unsent);
             isOver = hasEnded;
         }
-        // Asked after the copy, so that the answer covers all of its messages.
+        // isReady() is called after the list was copied, so that its result covers all messages in the copy.
         boolean isSent = isOver || waiting.isEmpty() || (!isUnary && isReady());
         if (isSent && !waiting.isEmpty()) {
             waiting.forEach(MemoryBudget.Share::close);

@@ -65,7 +65,7 @@ public final class DisconnectReporter implements ServerInterceptor {
             public void onCancel() {
                 ReportDisconnectRequest report = stream.report;
                 if (report != null && closedByClient.getAsBoolean()) {
-                    // The context of the call is cancelled.
+                    // Sends in the root context, because the context of the call is already cancelled.
                     Context.ROOT.run(() -> send(report));
                 }
                 super.onCancel();
@@ -112,7 +112,8 @@ public final class DisconnectReporter implements ServerInterceptor {
 
         @Override
         public void close(Status status, Metadata trailers) {
-            // The close of the client also cancels the call to the leader, whose end can overtake onCancel.
+            // Keeps the report if the client has closed the connection. That also cancels the forwarded call to the leader, whose end
+            // can close this call before onCancel runs.
             BooleanSupplier closedByClient = getAttributes().get(CLOSED_BY_CLIENT);
             if (closedByClient == null || !closedByClient.getAsBoolean()) {
                 report = null;

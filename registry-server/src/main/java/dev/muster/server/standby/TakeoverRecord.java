@@ -44,7 +44,10 @@ public final class TakeoverRecord {
         folder.replacedMark().ifPresent(finding::complete);
     }
 
-    /** Returns which node was seen to serve the successor; empty as long as this node knows of none. */
+    /**
+     * Returns the description of the takeover, which names the node that was seen to serve the new cluster; empty as long as this node
+     * knows of no takeover.
+     */
     public Optional<String> finding() {
         return Optional.ofNullable(finding.getNow(null));
     }

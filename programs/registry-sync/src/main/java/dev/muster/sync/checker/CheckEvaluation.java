@@ -94,7 +94,8 @@ record CheckEvaluation(
         return switch (listed.status()) {
             case DOWN -> staysDown(own);
             case DRAINING -> Decision.of(newReason(own));
-            // Without room for a result, the second checker cannot be asked.
+            // If the metadata has no room for a result, the second checker cannot be asked to confirm the failure, because it learns
+            // of failures only from results.
             case UP, STARTING ->
                 problem.isAnswer() || !listed.hasRoomForResult() ? write(InstanceStatus.DOWN, own) : askSecond(own);
         };

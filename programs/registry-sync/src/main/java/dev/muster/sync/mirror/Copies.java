@@ -37,7 +37,10 @@ final class Copies {
 
     private Copies() {}
 
-    /** Returns the copies of a list of a site. What that site has copied itself is left out, so there are no loops. */
+    /**
+     * Returns the local copies of another site's instances. Instances that are themselves copies at that site are left out, so there
+     * are no loops.
+     */
     static List<ServiceInstance> of(Site site, List<ServiceInstance> originals) {
         return originals.stream()
                 .filter(original -> !isCopy(original))

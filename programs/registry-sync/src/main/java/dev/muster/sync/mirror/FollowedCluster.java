@@ -126,7 +126,10 @@ final class FollowedCluster {
         return list(service).map(this::instances).orElse(List.of());
     }
 
-    /** Returns the instances of a list of this cluster, in which each copy has the owner of a copy. */
+    /**
+     * Returns the instances in a list from this cluster. The owner entry is restored in each one that a mirror has written and that
+     * has lost it.
+     */
     List<ServiceInstance> instances(ServiceSnapshot list) {
         return leases.mark(list);
     }

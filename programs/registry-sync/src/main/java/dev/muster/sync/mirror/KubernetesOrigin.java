@@ -81,7 +81,7 @@ final class KubernetesOrigin implements Origin {
         return pods.lastContact().orElse(FollowedCluster.NEVER);
     }
 
-    /** Pods outlive their control plane. */
+    /** Returns true, because pods keep serving while the Kubernetes control plane is unavailable. */
     @Override
     public boolean servesWithoutContact() {
         return true;

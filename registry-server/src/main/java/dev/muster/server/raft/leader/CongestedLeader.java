@@ -55,7 +55,10 @@ public final class CongestedLeader {
         return confirmsLate;
     }
 
-    /** Returns evidence if the confirmations of the leader are late. See {@code LeaderConfirmations#unconfirmedNanos}. */
+    /**
+     * Returns evidence of a fault if there is congestion and no majority has confirmed the leadership within the configured maximum
+     * election timeout. {@code unconfirmedNanos} returns the age of the newest request that a majority has answered.
+     */
     Optional<Evidence> check(LongSupplier unconfirmedNanos, Supplier<List<Follower>> others) {
         long now = nanos.getAsLong();
         boolean isInherited = isNewLeader || now - inheritedUntil < 0;

@@ -124,7 +124,10 @@ public final class DamagedEntryPolicy {
         return Remedy.WAIT;
     }
 
-    /** A transfer of leadership is impossible, because the successor would need the entry. */
+    /**
+     * Chooses the remedy for an uncommitted entry: the leader steps down once, and sends the damaged entry if it is elected again. It
+     * cannot transfer its leadership, because the successor would need the entry.
+     */
     @GuardedBy("this")
     private Remedy stepDownOrSend(long term, TermIndex entry) {
         if (entry.getTerm() > steppedDownTerm || term == steppedDownTerm) {

@@ -39,7 +39,8 @@ public final class GroupCommit implements AutoCloseable {
     private static final int MAX_IN_FLIGHT = 2;
 
     /**
-     * Fewer commands wait for the entry in flight. An entry costs the cluster as much as dozens of commands, and a follower takes one
+     * The number of queued commands from which a second entry is appended while one is still in flight. Fewer commands wait for that
+     * entry, unless they fill an entry, because an entry costs the cluster as much as dozens of commands, and a follower takes one
      * request at a time anyway.
      */
     public static final int MIN_COMMANDS_TO_OVERLAP = 64;

@@ -532,7 +532,9 @@ public final class UnitStateMachine {
         return afterEnd(process, wasActive, now);
     }
 
-    /** Returns the reason if a failure has left the unit without a process. */
+    /**
+     * Updates the state after a process has ended. Returns the reason of the failure if a failure has left the unit without a process.
+     */
     private Optional<String> afterEnd(UnitProcess process, boolean wasActive, Instant now) {
         if (wasActive) {
             failed(process, process.failure().orElseThrow(), now);
