@@ -325,7 +325,7 @@ public final class RequestDefinitions {
         };
     }
 
-    /** Only a rule for all names matches this name. */
+    /** Returns a resource that only an access rule for all keyspaces matches. */
     private static List<Resource> allKeyspaces() {
         return keyspace("*");
     }

@@ -46,7 +46,7 @@ public record Ceiling(Uint128 base, long sinceMillis, long rate, long burst) {
         return base.plus(elapsed / SECOND_MILLIS * rate + elapsed % SECOND_MILLIS * rate / SECOND_MILLIS);
     }
 
-    /** A number above all that any stopped cluster has issued under this ceiling. */
+    /** Returns a number above all that a stopped cluster can have issued under this ceiling, with a margin for wrong clocks. */
     Uint128 safePoint(long nowMillis) {
         return at(nowMillis + CLOCK_MARGIN_MILLIS);
     }

@@ -59,7 +59,7 @@ public record Headroom(Leases leases, Maintenances running, MaintenanceCoverage 
         return false;
     }
 
-    /** An instance still has its status until the sweep of its maintenance reaches it. */
+    /** Whether no maintenance covers the instance. Its status cannot tell that, because a maintenance drains instances in batches. */
     private boolean isInService(InstanceRecord instance) {
         return running.covering(instance) == null;
     }

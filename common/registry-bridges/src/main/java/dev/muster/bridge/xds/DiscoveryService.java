@@ -202,7 +202,7 @@ public final class DiscoveryService extends AggregatedDiscoveryServiceImplBase i
             stream.update();
         }
         if (resources.size() > 2 * names) {
-            // Clients have replaced their names, and without a change of the state there is no round.
+            // Drop the cached resources that no client subscribes to any more. A round would do that only after a change of the state.
             updateAll();
         }
         stream.takeNext();

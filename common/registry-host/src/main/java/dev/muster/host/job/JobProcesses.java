@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * {@link Mark}, and the children of all these. A process that was found once stays a member, whatever it does. Not thread-safe.
  */
 final class JobProcesses {
-    /** Limits the listings of one search, because other programs may start processes all the time. */
+    /** The maximum number of scans of the process table in one search. Other programs may keep starting processes. */
     private static final int LISTINGS = 20;
 
     private final ProcessTable table;

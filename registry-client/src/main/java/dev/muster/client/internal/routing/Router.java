@@ -160,7 +160,7 @@ public final class Router {
         closeSpareRoutes();
     }
 
-    /** The node has no memory for a view. */
+    /** Looks for another node for the views, because the current one has refused a view for lack of memory. */
     public void viewRefused() {
         placement.findCapacity(views);
     }
