@@ -6,7 +6,7 @@ import dev.muster.client.ServiceInstance;
 import dev.muster.config.check.Check;
 import dev.muster.config.check.CheckProblem;
 import dev.muster.config.check.CheckResult;
-import dev.muster.config.check.Checkers;
+import dev.muster.config.check.CheckerNames;
 import dev.muster.config.check.ServicePatterns;
 import dev.muster.sync.checker.CheckerOptions;
 import dev.muster.sync.probe.AllowList;
@@ -73,7 +73,7 @@ final class CheckFormats {
 
     private static ServiceInstance checker(String name, String host, ServicePatterns services) {
         CheckerOptions options =
-                new CheckerOptions(name, host, Checkers.DEFAULT_GROUP, services, AllowList.parse(ALLOWED));
+                new CheckerOptions(name, host, CheckerNames.DEFAULT_GROUP, services, AllowList.parse(ALLOWED));
         return (ServiceInstance) Reflection.call(options, "instance");
     }
 }

@@ -2,15 +2,15 @@
 package dev.muster.compatibility;
 
 import dev.muster.client.ServiceInstance;
-import dev.muster.config.document.Problems;
+import dev.muster.config.document.ProblemCollector;
 import dev.muster.config.site.FailoverReport;
-import dev.muster.config.site.Mirrors;
+import dev.muster.config.site.MirrorNames;
 import dev.muster.config.site.SiteReport;
 import dev.muster.config.system.SystemNames;
 import dev.muster.core.name.ServiceName;
+import dev.muster.sync.sites.MirrorSettings;
+import dev.muster.sync.sites.MirrorSettingsReader;
 import dev.muster.sync.sites.Site;
-import dev.muster.sync.sites.Sites;
-import dev.muster.sync.sites.SitesFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 
 /** Lists what mirrors of different releases have to agree on: the meaning of their file, and the form of copies and reports. */
 final class SiteFormats {
-    private static final String COPIES = "dev.muster.sync.mirror.Copies";
+    private static final String COPIES = "dev.muster.sync.mirror.InstanceCopier";
     private static final String MINIMAL = "sites: [{name: east, endpoints: ['e1:7440'], services: ['*/*']}]";
     private static final String EVERY_KEY =
             "{sites: [{name: east, endpoints: ['e1:7440', 'e2:7440'], services: [orders, 'shop/*'],"
@@ -44,7 +44,7 @@ final class SiteFormats {
 
     static Set<String> names() {
         SiteFormats formats = new SiteFormats();
-        Sites minimal = read(MINIMAL);
+        MirrorSettings minimal = read(MINIMAL);
         formats.addFile("minimal file: ", MINIMAL, minimal);
         formats.addFile("file with every key: ", EVERY_KEY, read(EVERY_KEY));
         formats.addFile("minimal file for pods: ", MINIMAL_PODS, read(MINIMAL_PODS));
@@ -54,7 +54,7 @@ final class SiteFormats {
         return formats.names;
     }
 
-    private void addFile(String prefix, String text, Sites sites) {
+    private void addFile(String prefix, String text, MirrorSettings sites) {
         names.add(prefix + text);
         names.add(prefix + "stale " + sites.stale());
         names.add(prefix + "return-after " + sites.returnAfter());
@@ -89,7 +89,7 @@ final class SiteFormats {
     }
 
     private void addReports() {
-        names.add("lock of the active mirror: " + Mirrors.LOCK);
+        names.add("lock of the active mirror: " + MirrorNames.LOCK);
         SiteReport site = new SiteReport(
                 "east",
                 false,
@@ -100,8 +100,9 @@ final class SiteFormats {
                 "no answer",
                 "2a",
                 true);
-        addReport(Mirrors.SITES, site.metadata());
-        addReport(Mirrors.FAILOVERS, new FailoverReport("default/orders", List.of("east", "north"), "1").metadata());
+        addReport(MirrorNames.SITES, site.metadata());
+        addReport(
+                MirrorNames.FAILOVERS, new FailoverReport("default/orders", List.of("east", "north"), "1").metadata());
     }
 
     private void addReport(String service, Map<String, String> metadata) {
@@ -112,14 +113,14 @@ final class SiteFormats {
         names.addAll(InstanceFields.of(prefix, (ServiceInstance) Reflection.callStatic(COPIES, method, arguments)));
     }
 
-    private static Sites read(String text) {
+    private static MirrorSettings read(String text) {
         try {
             Path folder = Files.createTempDirectory("sites");
             Path token = Files.writeString(folder.resolve("token"), "example\n");
             Files.setPosixFilePermissions(token, PosixFilePermissions.fromString("rw-------"));
             Path file = Files.writeString(folder.resolve("sites.yaml"), text);
-            Problems problems = new Problems("sites.yaml");
-            Optional<Sites> sites = SitesFile.read(file, problems);
+            ProblemCollector problems = new ProblemCollector("sites.yaml");
+            Optional<MirrorSettings> sites = MirrorSettingsReader.read(file, problems);
             for (Path path : List.of(token, file, folder)) {
                 Files.delete(path);
             }

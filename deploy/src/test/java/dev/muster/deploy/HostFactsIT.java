@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.host.layout.HostFile;
+import dev.muster.hosts.local.ConditionPoller;
 import dev.muster.hosts.local.HostSystem;
 import dev.muster.hosts.local.LocalHost;
 import dev.muster.hosts.local.Reply;
-import dev.muster.hosts.local.Waiting;
 import dev.muster.support.Child;
 import dev.muster.support.FreePorts;
 import java.io.IOException;
@@ -87,7 +87,7 @@ final class HostFactsIT {
                 throw new AssertionError(line);
             }
         };
-        new LocalHost(new HostSystem(folder, System.getenv(), Waiting.REAL), "", reply)
+        new LocalHost(new HostSystem(folder, System.getenv(), ConditionPoller.REAL), "", reply)
                 .survey()
                 .all(List.of(), List.of());
         return facts.get(facts.size() - 1).replace("state ", "");

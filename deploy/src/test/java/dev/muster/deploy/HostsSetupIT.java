@@ -175,7 +175,8 @@ final class HostsSetupIT {
         assertThat(operate("muster status"))
                 .contains("backup in delta:/var/backups/muster")
                 .doesNotContain("has ended");
-        // The host has called with its revoked certificates until "add" replaced them. That problem ends 75 s after the last call.
+        // The host has called with its revoked certificates until "add" replaced them. That problem ends 75 s after the
+        // last call.
         await("no refused certificate")
                 .atMost(RackCluster.SOON)
                 .pollInterval(Duration.ofSeconds(5))

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Any;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.Status;
-import dev.muster.status.Details;
 import dev.muster.status.ErrorStatus;
+import dev.muster.status.EventAndErrorDetails;
 import dev.muster.v1.Error;
 import dev.muster.v1.ErrorKind;
 import dev.muster.v1.Event;
@@ -36,17 +36,18 @@ final class DetailsTest {
                 .setBackupRevision(8)
                 .build();
 
-        assertThat(Details.restore(
+        assertThat(EventAndErrorDetails.restore(
                         event(EventType.EVENT_TYPE_RESTORED, RESTORED).build()))
                 .contains(origin);
-        assertThat(Details.restore(event(EventType.EVENT_TYPE_RESTORED, "other words")
+        assertThat(EventAndErrorDetails.restore(event(EventType.EVENT_TYPE_RESTORED, "other words")
                         .setRestore(origin)
                         .build()))
                 .contains(origin);
-        assertThat(Details.restore(
+        assertThat(EventAndErrorDetails.restore(
                         event(EventType.EVENT_TYPE_RESTORED, "other words").build()))
                 .isEmpty();
-        assertThat(Details.restore(event(EventType.EVENT_TYPE_CLIENT, RESTORED).build()))
+        assertThat(EventAndErrorDetails.restore(
+                        event(EventType.EVENT_TYPE_CLIENT, RESTORED).build()))
                 .isEmpty();
     }
 
@@ -54,10 +55,11 @@ final class DetailsTest {
     void clockJumpHasTheTimeOfTheLeader() {
         Event.Builder jump = event(EventType.EVENT_TYPE_CLOCK_JUMP, JUMPED);
 
-        assertThat(Details.leaderTimeMillis(jump.build())).hasValue(9_000_000);
-        assertThat(Details.leaderTimeMillis(jump.setLeaderTimeMillis(7).build()))
+        assertThat(EventAndErrorDetails.leaderTimeMillis(jump.build())).hasValue(9_000_000);
+        assertThat(EventAndErrorDetails.leaderTimeMillis(
+                        jump.setLeaderTimeMillis(7).build()))
                 .hasValue(7);
-        assertThat(Details.leaderTimeMillis(
+        assertThat(EventAndErrorDetails.leaderTimeMillis(
                         event(EventType.EVENT_TYPE_CLIENT, JUMPED).build()))
                 .isEmpty();
     }
@@ -69,7 +71,7 @@ final class DetailsTest {
                 .isFalse();
         assertThat(isInPlace(REGISTERED_AGAIN, UpdateKind.UPDATE_KIND_IN_PLACE)).isTrue();
         assertThat(isInPlace("other words", UpdateKind.UPDATE_KIND_REDEPLOYED)).isFalse();
-        assertThat(Details.isUpdateInPlace(
+        assertThat(EventAndErrorDetails.isUpdateInPlace(
                         event(EventType.EVENT_TYPE_INSTANCE_REPLACED, "updated").build()))
                 .isFalse();
     }
@@ -78,18 +80,20 @@ final class DetailsTest {
     void errorHasItsKind() {
         ErrorKind lock = ErrorKind.ERROR_KIND_LOCK_NOT_HELD;
 
-        assertThat(Details.kind(error(Reason.REASON_NOT_FOUND, "lock a: nobody holds it")
+        assertThat(EventAndErrorDetails.kind(error(Reason.REASON_NOT_FOUND, "lock a: nobody holds it")
                         .build()))
                 .isEqualTo(lock);
-        assertThat(Details.kind(error(Reason.REASON_NOT_FOUND, "other words")
+        assertThat(EventAndErrorDetails.kind(error(Reason.REASON_NOT_FOUND, "other words")
                         .setKind(lock)
                         .build()))
                 .isEqualTo(lock);
-        assertThat(Details.kind(error(Reason.REASON_PERMISSION_DENIED, DENIED).build()))
+        assertThat(EventAndErrorDetails.kind(
+                        error(Reason.REASON_PERMISSION_DENIED, DENIED).build()))
                 .isEqualTo(ErrorKind.ERROR_KIND_MISSING_PERMISSION);
-        assertThat(Details.kind(error(Reason.REASON_CONFLICT, "lock a: held").build()))
+        assertThat(EventAndErrorDetails.kind(
+                        error(Reason.REASON_CONFLICT, "lock a: held").build()))
                 .isEqualTo(ErrorKind.ERROR_KIND_UNSPECIFIED);
-        assertThat(Details.kind(error(Reason.REASON_NOT_FOUND, "lock a")
+        assertThat(EventAndErrorDetails.kind(error(Reason.REASON_NOT_FOUND, "lock a")
                         .setKindValue(999)
                         .build()))
                 .isEqualTo(ErrorKind.ERROR_KIND_UNSPECIFIED);
@@ -99,10 +103,13 @@ final class DetailsTest {
     void onlyOldNodesEndAStreamForOneService() {
         Error.Builder denial = error(Reason.REASON_PERMISSION_DENIED, DENIED);
 
-        assertThat(Details.endsStreamFor(denial.build(), "default", "web")).isTrue();
-        assertThat(Details.endsStreamFor(denial.build(), "default", "we")).isFalse();
+        assertThat(EventAndErrorDetails.endsStreamFor(denial.build(), "default", "web"))
+                .isTrue();
+        assertThat(EventAndErrorDetails.endsStreamFor(denial.build(), "default", "we"))
+                .isFalse();
         denial.setKind(ErrorKind.ERROR_KIND_MISSING_PERMISSION);
-        assertThat(Details.endsStreamFor(denial.build(), "default", "web")).isFalse();
+        assertThat(EventAndErrorDetails.endsStreamFor(denial.build(), "default", "web"))
+                .isFalse();
     }
 
     @Test
@@ -132,7 +139,7 @@ final class DetailsTest {
     }
 
     private static boolean isInPlace(String cause, UpdateKind kind) {
-        return Details.isUpdateInPlace(event(EventType.EVENT_TYPE_INSTANCE_UPDATED, cause)
+        return EventAndErrorDetails.isUpdateInPlace(event(EventType.EVENT_TYPE_INSTANCE_UPDATED, cause)
                 .setUpdate(kind)
                 .build());
     }

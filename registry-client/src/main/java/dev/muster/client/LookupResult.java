@@ -26,6 +26,6 @@ public record LookupResult(
 
     /** Returns the {@link #age}; empty if it is unknown. */
     public Optional<Duration> knownAge() {
-        return Ages.known(age);
+        return AgeConverter.known(age);
     }
 }

@@ -135,6 +135,6 @@ public record NodeStatus(
 
     /** Returns the {@link #age}; empty if the node does not know it. */
     public Optional<Duration> knownAge() {
-        return Ages.known(age);
+        return AgeConverter.known(age);
     }
 }

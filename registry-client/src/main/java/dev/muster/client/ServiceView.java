@@ -50,7 +50,7 @@ public interface ServiceView extends AutoCloseable {
 
     /** Returns the {@link #age}; empty if it is unknown. */
     default Optional<Duration> knownAge() {
-        return Ages.known(age());
+        return AgeConverter.known(age());
     }
 
     /**

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * commands from it, and the leader uses it to predict these decisions. Immutable.
  *
  * <ul>
- *   <li>Instance and hold: the lock was granted by {@code Locks/Acquire}.
+ *   <li>Instance and hold: the lock was granted by {@code LockInstanceNames/Acquire}.
  *   <li>Only the instance: its holder has registered it, under a lease of its own.
  *   <li>Only the hold: the lock was revoked, and its holder may still be working.
  * </ul>
@@ -38,9 +38,13 @@ public record LockState(
 
     /** Reads the lock from the given catalog, holds and leases, which the current command may have changed since {@code state}. */
     public static LockState of(String name, Catalog catalog, LockHolds holds, Leases leases, RegistryState state) {
-        Lease pause = leases.get(Locks.PAUSE_LEASE);
+        Lease pause = leases.get(LockInstanceNames.PAUSE_LEASE);
         return new LockState(
-                name, catalog.instance(Locks.key(name)), holds.get(name), pause == null ? 0 : pause.ttlMillis(), state);
+                name,
+                catalog.instance(LockInstanceNames.key(name)),
+                holds.get(name),
+                pause == null ? 0 : pause.ttlMillis(),
+                state);
     }
 
     /** Whether the lock can be granted. */
@@ -86,7 +90,10 @@ public record LockState(
         }
         Instance registered = instance.toInstance();
         return new LockHold.Holder(
-                registered.getMetadataOrDefault(Locks.OWNER, ""), registered.getRegisteredAtMillis(), "", "");
+                registered.getMetadataOrDefault(LockInstanceNames.OWNER, ""),
+                registered.getRegisteredAtMillis(),
+                "",
+                "");
     }
 
     /** Whether the lock was granted to this principal's acquire request with this contender id. It may have been revoked since. */

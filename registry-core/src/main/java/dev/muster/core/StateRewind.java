@@ -62,11 +62,11 @@ public final class StateRewind {
      */
     private Catalog withoutLocksAfter(long revision) {
         Catalog result = catalog;
-        for (ServiceEntry service : catalog.servicesAfter(Locks.NAMESPACE, "")) {
-            if (!service.namespace().equals(Locks.NAMESPACE)) {
+        for (ServiceEntry service : catalog.servicesAfter(LockInstanceNames.NAMESPACE, "")) {
+            if (!service.namespace().equals(LockInstanceNames.NAMESPACE)) {
                 break;
             }
-            InstanceRecord holder = service.instance(Locks.HOLDER);
+            InstanceRecord holder = service.instance(LockInstanceNames.HOLDER);
             if (holder != null && holder.incarnation() > revision) {
                 result = result.without(holder.key(), revision);
             }

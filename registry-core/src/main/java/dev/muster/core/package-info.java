@@ -35,7 +35,7 @@
  *
  * <h2>Reliable instances</h2>
  *
- * <p>{@code Reliability} says whether another instance serves. Without enough other reliable instances, maintenance asks, waits or
+ * <p>{@code InstanceReliability} says whether another instance serves. Without enough other reliable instances, maintenance asks, waits or
  * refuses, and crash detection lets the instance serve until its lease expires. A deployment, which counts the units of one keeper with
  * their shared lease, does not stop the unit. {@code muster apply --prune} warns, and {@code --keep-services} refuses only if no other
  * instance is {@code up}.

@@ -70,7 +70,7 @@ final class BusyLocksTest {
         long past = state.revision();
         apply("acquire busy ann");
 
-        assertThat(new StateRewind(state).stateAt(past, 0).catalog().instance(Locks.key("busy")))
+        assertThat(new StateRewind(state).stateAt(past, 0).catalog().instance(LockInstanceNames.key("busy")))
                 .isNull();
     }
 

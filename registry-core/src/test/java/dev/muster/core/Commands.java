@@ -2,7 +2,7 @@
 package dev.muster.core;
 
 import dev.muster.core.apply.Registry;
-import dev.muster.core.catalog.Registrations;
+import dev.muster.core.catalog.RegistrationEncoder;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Genesis;
 import dev.muster.internal.v1.OpenSession;
@@ -78,7 +78,7 @@ public final class Commands {
 
     /** The registration as a command contains it. */
     public static Registration registration(Instance instance) {
-        return Registrations.of(
+        return RegistrationEncoder.of(
                 RegisterRequest.newBuilder().setInstance(instance).build());
     }
 

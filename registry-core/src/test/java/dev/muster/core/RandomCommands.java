@@ -2,7 +2,7 @@
 package dev.muster.core;
 
 import dev.muster.core.catalog.InstanceRecord;
-import dev.muster.core.catalog.Registrations;
+import dev.muster.core.catalog.RegistrationEncoder;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.keyspace.KeyRange;
 import dev.muster.core.keyspace.Keyspace;
@@ -91,7 +91,7 @@ public final class RandomCommands {
             case 5, 6, 7 -> command.setDeregister(deregister(state));
             case 8, 9, 10 -> command.setUpdate(update(state));
             case 11, 12 -> command.setAppendEvent(append());
-            default -> command.setRegister(Registrations.of(register(state)));
+            default -> command.setRegister(RegistrationEncoder.of(register(state)));
         }
         if (session != null) {
             inSession(session, command);

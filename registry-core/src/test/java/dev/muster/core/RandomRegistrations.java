@@ -2,7 +2,7 @@
 package dev.muster.core;
 
 import com.google.protobuf.ByteString;
-import dev.muster.core.catalog.Registrations;
+import dev.muster.core.catalog.RegistrationEncoder;
 import dev.muster.core.session.Session;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.OpenSession;
@@ -95,7 +95,7 @@ public final class RandomRegistrations {
 
     private Command register(RegistryState state, Session session) {
         int unusual = random.nextInt(60);
-        Registration request = Registrations.of(RegisterRequest.newBuilder()
+        Registration request = RegistrationEncoder.of(RegisterRequest.newBuilder()
                 .setInstance(instance(unusual))
                 .setLease(unusual == 9 ? session.id() : 0)
                 .setSupersedes(unusual == 10 ? state.revision() : 0)

@@ -216,7 +216,7 @@ public final class RegistryInvariants {
         for (Lease lease : leases.all()) {
             size++;
             require(
-                    lease.id() <= state.revision() || lease.id() == Locks.PAUSE_LEASE,
+                    lease.id() <= state.revision() || lease.id() == LockInstanceNames.PAUSE_LEASE,
                     "has no id of a later lease",
                     lease);
             if (lease.held()) {
@@ -244,7 +244,7 @@ public final class RegistryInvariants {
         requireEqual(leases.size(), size, "leases");
         requireEqual(leases.heldCount(), held.size(), "held leases");
         require(reversed(leases.held()).equals(reversed(held)), "held leases are indexed", held);
-        int pauses = leases.get(Locks.PAUSE_LEASE) == null ? 0 : 1;
+        int pauses = leases.get(LockInstanceNames.PAUSE_LEASE) == null ? 0 : 1;
         require(size - pauses <= settings.getMaxLeases(), "leases are bounded", size);
     }
 
@@ -367,7 +367,7 @@ public final class RegistryInvariants {
     private void checkLocks() {
         LockHolds rebuilt = LockHolds.empty().with(state.locks().budget());
         for (LockHold hold : reversed(state.locks().all())) {
-            InstanceRecord instance = state.catalog().instance(Locks.key(hold.name()));
+            InstanceRecord instance = state.catalog().instance(LockInstanceNames.key(hold.name()));
             require(
                     instance == null || (instance.incarnation() == hold.incarnation() && instance.lease() == 0),
                     "no other holder is registered beside a hold",

@@ -47,7 +47,7 @@ final class RestorationTest {
                 backups.add(state);
                 if (random.nextInt(3) > 0) {
                     now += Limits.MIN_LOCK_PAUSE_MILLIS;
-                    apply("expire " + Locks.PAUSE_LEASE);
+                    apply("expire " + LockInstanceNames.PAUSE_LEASE);
                     long incarnation = apply(LOCK).getRegister().getIncarnation();
                     long token = (state.epochOrdinal() << 48) + incarnation;
                     assertThat(incarnation).isBetween(1L, 999_999_999_999L);
@@ -76,7 +76,7 @@ final class RestorationTest {
         apply("term 2 node-2 at=+1m");
 
         assertThat(apply(LOCK).getError().getReason()).isEqualTo(Reason.REASON_CONFLICT);
-        apply("expire " + Locks.PAUSE_LEASE);
+        apply("expire " + LockInstanceNames.PAUSE_LEASE);
         assertThat(apply(LOCK).hasRegister()).isTrue();
     }
 

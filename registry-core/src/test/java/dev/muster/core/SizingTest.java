@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.core.apply.Outcome;
 import dev.muster.core.apply.Registry;
-import dev.muster.core.catalog.Registrations;
+import dev.muster.core.catalog.RegistrationEncoder;
 import dev.muster.internal.v1.Command;
 import dev.muster.v1.Endpoint;
 import dev.muster.v1.Instance;
@@ -64,7 +64,8 @@ final class SizingTest {
             command.setSession(state.revision()).setGeneration(1).setSequence(1);
         }
         return Registry.apply(
-                state, command.setRegister(Registrations.of(request.build())).build());
+                state,
+                command.setRegister(RegistrationEncoder.of(request.build())).build());
     }
 
     private static Instance.Builder instance(int number, Kind kind) {

@@ -4,7 +4,7 @@ package dev.muster.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.core.apply.Registry;
-import dev.muster.core.catalog.Registrations;
+import dev.muster.core.catalog.RegistrationEncoder;
 import dev.muster.core.catalog.Suspects;
 import dev.muster.core.name.InstanceName;
 import dev.muster.v1.Instance;
@@ -28,7 +28,7 @@ final class SuspicionTest {
         state = Registry.apply(
                         state,
                         Commands.on(state)
-                                .setRegister(Registrations.of(request))
+                                .setRegister(RegistrationEncoder.of(request))
                                 .build())
                 .state();
 

@@ -2,7 +2,7 @@
 package dev.muster.core;
 
 import com.google.protobuf.ByteString;
-import dev.muster.core.catalog.Registrations;
+import dev.muster.core.catalog.RegistrationEncoder;
 import dev.muster.internal.v1.AdvanceMaintenance;
 import dev.muster.internal.v1.Barrier;
 import dev.muster.internal.v1.Command;
@@ -145,7 +145,7 @@ public final class TranscriptLanguage {
         String verb = words.get(0);
         switch (verb) {
             case "term" -> command.setTermStarted(termStarted());
-            case "register" -> command.setRegister(Registrations.of(register()));
+            case "register" -> command.setRegister(RegistrationEncoder.of(register()));
             case "deregister" -> command.setDeregister(deregister());
             case "acknowledge" ->
                 command.setAcknowledgeLosses(AcknowledgeLossesRequest.newBuilder()

@@ -18,8 +18,8 @@ import dev.muster.server.config.ServerConfig;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaListener;
 import dev.muster.server.replica.Statuses;
-import dev.muster.server.rpc.FileDescriptors;
-import dev.muster.server.rpc.LocalClients;
+import dev.muster.server.rpc.BridgeCallerFactory;
+import dev.muster.server.rpc.FileDescriptorShare;
 import dev.muster.server.rpc.RpcServer;
 import dev.muster.server.rpc.access.LocalCaller;
 import java.io.IOException;
@@ -43,7 +43,7 @@ final class Bridges implements AutoCloseable {
     private final Optional<DiscoveryService> xds;
     private final List<String> warnings = new ArrayList<>();
 
-    private Bridges(ServerConfig config, RpcServer rpc, LocalClients clients) {
+    private Bridges(ServerConfig config, RpcServer rpc, BridgeCallerFactory clients) {
         MemoryBudget budget = rpc.services().budget();
         List<HttpBridge> selected = new ArrayList<>();
         if (config.bridges().eureka()) {
@@ -67,18 +67,18 @@ final class Bridges implements AutoCloseable {
     }
 
     /** Adds the bridges to the client port, and opens the ports that they have themselves. */
-    static Bridges open(ServerConfig config, RpcServer rpc, LocalClients clients) {
+    static Bridges open(ServerConfig config, RpcServer rpc, BridgeCallerFactory clients) {
         return new Bridges(config, rpc, clients);
     }
 
-    private Optional<DnsPort> openDns(ServerConfig config, LocalClients clients, BoundedCache cache) {
+    private Optional<DnsPort> openDns(ServerConfig config, BridgeCallerFactory clients, BoundedCache cache) {
         HostPort address = config.listenDns();
         try {
             DnsPort port = DnsPort.open(
                     new InetSocketAddress(address.host(), address.port()),
                     new Zones(
                             config.bridges().dnsZones(), config.bridges().consulDatacenter(), System::nanoTime, cache),
-                    FileDescriptors.DNS_PORT::maxConnections,
+                    FileDescriptorShare.DNS_PORT::maxConnections,
                     client -> clients.client(new LocalCaller(client, "", null, null)));
             LOG.info("the DNS port is open at {}", address);
             return Optional.of(port);

@@ -5,7 +5,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
-import dev.muster.server.rpc.CallAborts;
+import dev.muster.server.rpc.CallAborter;
 import java.util.Set;
 
 /**
@@ -16,7 +16,7 @@ import java.util.Set;
 final class GrpcLogFilter extends Filter<ILoggingEvent> {
     private static final Set<String> MESSAGES = Set.of(
             "INTERNAL: Invalid protobuf byte sequence",
-            CallAborts.RESET,
+            CallAborter.RESET,
             "Stream closed before write could take place");
 
     @Override

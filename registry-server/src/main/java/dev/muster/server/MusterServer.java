@@ -6,7 +6,7 @@ import dev.muster.config.node.ConfiguredMember;
 import dev.muster.core.RegistryState;
 import dev.muster.server.check.CheckCensus;
 import dev.muster.server.config.ServerConfig;
-import dev.muster.server.founding.Bootstrap;
+import dev.muster.server.founding.BootstrapSetting;
 import dev.muster.server.founding.Founding;
 import dev.muster.server.founding.RemovalDetector;
 import dev.muster.server.health.HealthMonitor;
@@ -24,9 +24,9 @@ import dev.muster.server.peer.PeerCalls;
 import dev.muster.server.raft.RaftReplica;
 import dev.muster.server.raft.config.RaftGroupConfig;
 import dev.muster.server.raft.config.RaftOptions;
-import dev.muster.server.replica.CatchUp;
+import dev.muster.server.replica.CatchUpTracker;
 import dev.muster.server.replica.Peer;
-import dev.muster.server.rpc.LocalClients;
+import dev.muster.server.rpc.BridgeCallerFactory;
 import dev.muster.server.rpc.RpcConfig;
 import dev.muster.server.rpc.RpcServer;
 import dev.muster.server.rpc.service.LocalNode;
@@ -85,7 +85,7 @@ public final class MusterServer implements AutoCloseable {
     private final EventLoop loop = new ThreadEventLoop("reports", this::taskFailed);
     private final NodeReports reports;
     private final NodeHealth health = new NodeHealth();
-    private final CatchUp catchUp = new CatchUp();
+    private final CatchUpTracker catchUp = new CatchUpTracker();
     private final NodeMetrics metrics = new NodeMetrics(Version.CURRENT);
     private final RpcServer rpc;
     private final Founding founding;
@@ -114,7 +114,11 @@ public final class MusterServer implements AutoCloseable {
             reports.add(folder.quarantineReport());
         }
         this.founding = new Founding(
-                folder, configuredPeers(), calls, new Bootstrap(config.bootstrap(), health::setWaiting), LOG::info);
+                folder,
+                configuredPeers(),
+                calls,
+                new BootstrapSetting(config.bootstrap(), health::setWaiting),
+                LOG::info);
         this.succession = new TakeoverRecord(folder, calls);
         this.peerRequests = new PeerRequestHandler(folder, founding, succession);
         this.rpc = openClientPort();
@@ -129,7 +133,7 @@ public final class MusterServer implements AutoCloseable {
                 "the client port is open at {}",
                 new HostPort(rpc.address().getAddress().getHostAddress(), rpc.port()));
         LivenessAndReadiness probes = new LivenessAndReadiness(health, () -> Optional.ofNullable(replica));
-        LocalClients clients = new LocalClients(rpc, catchUp);
+        BridgeCallerFactory clients = new BridgeCallerFactory(rpc, catchUp);
         this.bridges = Bridges.open(config, rpc, clients);
         warnings.addAll(bridges.warnings());
         this.http = HttpPorts.open(config, tls, rpc, calls, metrics.page(), probes, bridges.http(), clients);

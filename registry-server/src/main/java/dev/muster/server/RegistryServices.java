@@ -2,16 +2,16 @@
 package dev.muster.server;
 
 import dev.muster.config.node.SettingKeys;
-import dev.muster.core.Locks;
+import dev.muster.core.LockInstanceNames;
 import dev.muster.server.backup.EntryTail;
 import dev.muster.server.fleet.Fleet;
 import dev.muster.server.history.EventHistory;
+import dev.muster.server.lease.ConsulTtlCheckMonitor;
 import dev.muster.server.lease.CrashDetector;
+import dev.muster.server.lease.InterruptedWaitCounter;
 import dev.muster.server.lease.KeepAlives;
 import dev.muster.server.lease.LeaseReaper;
-import dev.muster.server.lease.MissedChecks;
 import dev.muster.server.lease.Sweeper;
-import dev.muster.server.lease.UnfinishedWaits;
 import dev.muster.server.lock.LockTable;
 import dev.muster.server.lock.WatchReporter;
 import dev.muster.server.membership.FeatureLevelUpgrade;
@@ -20,15 +20,15 @@ import dev.muster.server.metrics.ServiceMetrics;
 import dev.muster.server.peer.LeaderLink;
 import dev.muster.server.peer.LeaderLocator;
 import dev.muster.server.peer.PeerCalls;
-import dev.muster.server.peer.UnreachableLeader;
+import dev.muster.server.peer.UnreachableLeaderDetector;
 import dev.muster.server.replica.Freshness;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.rpc.DisconnectReporter;
 import dev.muster.server.rpc.RpcServices;
-import dev.muster.server.rpc.service.Backend;
-import dev.muster.server.rpc.service.FleetCalls;
+import dev.muster.server.rpc.service.FleetGrpcService;
 import dev.muster.server.rpc.service.LockService;
 import dev.muster.server.rpc.service.Reads;
+import dev.muster.server.rpc.service.ServiceDependencies;
 import dev.muster.server.task.EventLoop;
 import dev.muster.server.task.Platform;
 import dev.muster.server.watch.WatchHub;
@@ -46,7 +46,7 @@ public final class RegistryServices implements AutoCloseable {
     private final EventLoop eventLoop;
     private final EventLoop fleetLoop;
     private final LeaderLink leaderLink;
-    private final UnreachableLeader unreachable;
+    private final UnreachableLeaderDetector unreachable;
     private final EventHistory events;
 
     private RegistryServices(
@@ -65,7 +65,7 @@ public final class RegistryServices implements AutoCloseable {
         this.leaderLink = new LeaderLink(replica, leader, rpc.connector(), platform);
         replica.addListener(leaderLink);
         calls.checkConnections(platform);
-        this.unreachable = new UnreachableLeader(replica, rpc.connector(), platform);
+        this.unreachable = new UnreachableLeaderDetector(replica, rpc.connector(), platform);
         replica.addListener(unreachable);
         Freshness freshness = new Freshness(replica, leaderLink, platform::nanos);
         ServiceMetrics metrics = rpc.metrics().services();
@@ -74,32 +74,38 @@ public final class RegistryServices implements AutoCloseable {
                 leaseLoop,
                 metrics::onLeasesExpired,
                 () -> clientPortProblem().isPresent(),
-                restartsFile.map(file -> UnfinishedWaits.in(file, eventLoop)).orElseGet(UnfinishedWaits::inMemory),
+                restartsFile
+                        .map(file -> InterruptedWaitCounter.in(file, eventLoop))
+                        .orElseGet(InterruptedWaitCounter::inMemory),
                 options.reports());
         KeepAlives keepAlives = KeepAlives.start(replica, reaper, leaseLoop);
         CrashDetector crashes =
                 new CrashDetector(replica, reaper, platform, leaseLoop, crashGrace, metrics::onFalseSuspicion);
         replica.addListener(crashes);
         Sweeper.start(replica, leaseLoop, platform::epochMillis);
-        MissedChecks.start(replica, leaseLoop);
+        ConsulTtlCheckMonitor.start(replica, leaseLoop);
         WatchHub watches = WatchHub.start(
                 replica, freshness, watchLoop, rpc.node().groupId(), metrics::onWatchesUpdated, rpc.budget());
         LockTable locks = LockTable.start(replica, leaseLoop, platform::epochMillis);
         WatchReporter.start(
-                replica, () -> watches.watchedServices(Locks.NAMESPACE), locks, calls::reportWatchedLocks, watchLoop);
+                replica,
+                () -> watches.watchedServices(LockInstanceNames.NAMESPACE),
+                locks,
+                calls::reportWatchedLocks,
+                watchLoop);
         this.events = EventHistory.start(replica, options, eventLoop);
         Fleet fleet = new Fleet(replica::state, events, fleetLoop, platform::epochMillis, rpc.budget());
         rpc.metrics().followFleet(fleet);
         Reads reads = new Reads(replica, freshness, events, platform::withTimeout, rpc.budget());
         rpc.serve(
-                new Backend(
+                new ServiceDependencies(
                         replica,
                         freshness,
                         keepAlives,
                         crashes,
                         new DisconnectReporter(replica, crashes, calls::reportDisconnect),
                         new LockService(replica, locks),
-                        new FleetCalls(replica, fleet, reads, platform),
+                        new FleetGrpcService(replica, fleet, reads, platform),
                         fleet,
                         locks::watched,
                         watches,

@@ -6,11 +6,11 @@
  * <ul>
  *   <li>Which changes need a new backup: {@code CriticalChanges}; {@code GoodBackups} saves, {@code StaleBackupWarnings}
  *       warns.
- *   <li>When a leader or a connection is replaced: {@code LeadershipPolicy} for a leader, {@code SilentLeader} for
+ *   <li>When a leader or a connection is replaced: {@code LeadershipPolicy} for a leader, {@code SilentLeaderDetector} for
  *       followers; {@code AppendStallDetector}, {@code ConnectionCheck}.
- *   <li>When a client counts as crashed: {@code CrashDetector}, {@code DisconnectBurst}, {@code SuspicionChanges}.
+ *   <li>When a client counts as crashed: {@code CrashDetector}, {@code DisconnectBurstDetector}, {@code SuspicionChanges}.
  *   <li>Readiness and self-checks: {@code NodeHealth#notReady}, {@code FollowerReadiness}, {@code HealthMonitor}.
- *   <li>{@code muster explain}: {@code ServiceHistory}.
+ *   <li>{@code muster explain}: {@code InstanceStateExplainer}.
  *   <li>What is "worst" in lists: {@code HealthRank}.
  *   <li>Settings: {@code SettingKeys}, {@code ServerConfig}, docs/reference/settings.md; {@code RatisProperties}.
  * </ul>
@@ -52,7 +52,7 @@
  *   <li>{@code SnapshotWriter#writeNow} writes the state on its own thread, paced unless it is urgent, and reads it
  *       back before the log is purged.
  *   <li>A restored backup becomes the first snapshot of a new cluster, whose first command begins an epoch
- *       ({@code Restoration#begin}). {@code EpochPosition} and {@code Locks} protect locks.
+ *       ({@code Restoration#begin}). {@code EpochPosition} and {@code LockInstanceNames} protect locks.
  *   <li>A log that cannot be written ends the process at once ({@code Fatal#end}); the exit code says why.
  *   <li>{@code StandbyCheck} and {@code TakeoverRecord} end a node whose site was replaced, also before the replica starts.
  *   <li>{@code StateComparison} compares state hashes between nodes, and {@code LogDivergence} ends a follower that has

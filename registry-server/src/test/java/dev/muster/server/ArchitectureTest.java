@@ -103,7 +103,7 @@ final class ArchitectureTest {
                     "dev\\.muster\\.server\\.(RegistryServices|(rpc|peer|replica|lease|watch|history|explain|membership)\\.).*")
             .and()
             .haveNameNotMatching(
-                    ".*\\.(RpcServer|NettyPlatform|CallTracer|LocalCalls|LocalClients|BackupsService|PacedSender)\\b.*")
+                    ".*\\.(RpcServer|NettyPlatform|CallTracer|LocalCalls|BridgeCallerFactory|BackupsService|PacedSender)\\b.*")
             .should()
             .accessTargetWhere(
                     describe("it depends on real time, threads or chance", ArchitectureTest::isUnrepeatable));

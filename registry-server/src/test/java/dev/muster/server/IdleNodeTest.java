@@ -3,10 +3,10 @@ package dev.muster.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.server.lease.ConsulTtlCheckMonitor;
+import dev.muster.server.lease.InterruptedWaitCounter;
 import dev.muster.server.lease.KeepAlives;
 import dev.muster.server.lease.LeaseReaper;
-import dev.muster.server.lease.MissedChecks;
-import dev.muster.server.lease.UnfinishedWaits;
 import dev.muster.server.replica.Replicas;
 import dev.muster.server.replica.SingleReplica;
 import dev.muster.server.task.FakeEventLoop;
@@ -22,9 +22,9 @@ final class IdleNodeTest {
 
     @Test
     void timersOfLeasesStopOnAFollowerAndRunAgainWhenItLeads() {
-        LeaseReaper reaper =
-                LeaseReaper.start(replica, loop, expired -> {}, () -> false, UnfinishedWaits.inMemory(), report -> {});
-        MissedChecks.start(replica, loop);
+        LeaseReaper reaper = LeaseReaper.start(
+                replica, loop, expired -> {}, () -> false, InterruptedWaitCounter.inMemory(), report -> {});
+        ConsulTtlCheckMonitor.start(replica, loop);
         long lease = Replicas.granted(replica, TTL);
         var renewal = KeepAlives.start(replica, reaper, loop).renew(List.of(lease));
         loop.advance(Duration.ofSeconds(1));

@@ -10,7 +10,7 @@ import dev.muster.client.ServiceInstance;
 import dev.muster.config.check.Check;
 import dev.muster.config.check.CheckProblem;
 import dev.muster.config.check.CheckResult;
-import dev.muster.config.check.Checkers;
+import dev.muster.config.check.CheckerNames;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
@@ -104,7 +104,7 @@ final class ConsoleTriageTest {
         browser.awaitText("Next: Start muster checker for its group.");
 
         cluster.client()
-                .register(ServiceInstance.of(Checkers.service(Check.groupOf("{}")), "alpha")
+                .register(ServiceInstance.of(CheckerNames.service(Check.groupOf("{}")), "alpha")
                         .namespace("muster")
                         .endpoint("http", "10.0.0.8", 80));
         browser.awaitText("Next: Correct its check");

@@ -4,7 +4,7 @@ package dev.muster.tests.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.core.RegistryState;
-import dev.muster.core.catalog.Registrations;
+import dev.muster.core.catalog.RegistrationEncoder;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.event.EventRecord;
 import dev.muster.core.log.EntryCodec;
@@ -310,7 +310,7 @@ abstract class ReplicaContract {
 
     private static Command register(String service, String id) {
         return Command.newBuilder()
-                .setRegister(Registrations.of(RegisterRequest.newBuilder()
+                .setRegister(RegistrationEncoder.of(RegisterRequest.newBuilder()
                         .setInstance(Instance.newBuilder()
                                 .setKey(InstanceKey.newBuilder()
                                         .setService(service)

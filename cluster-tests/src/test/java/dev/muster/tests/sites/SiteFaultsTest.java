@@ -13,7 +13,7 @@ import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.ServiceView;
 import dev.muster.config.HostPort;
 import dev.muster.support.Child;
-import dev.muster.sync.reconcile.Reserved;
+import dev.muster.sync.reconcile.ReservedNameRules;
 import dev.muster.testing.TcpProxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -283,7 +283,7 @@ final class SiteFaultsTest {
     private static List<String> services(TestSite site) {
         return site.client
                 .services()
-                .filter(each -> !Reserved.isNamespace(each.namespace()))
+                .filter(each -> !ReservedNameRules.isNamespace(each.namespace()))
                 .map(each -> each.namespace() + "/" + each.service())
                 .toList();
     }

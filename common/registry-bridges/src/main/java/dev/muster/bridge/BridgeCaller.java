@@ -17,14 +17,14 @@ public interface BridgeCaller {
      * @throws RuntimeException with an error of the registry if the credentials are not valid, if the client sends too many
      *     requests, or if this node has not caught up since its start
      */
-    View view();
+    ClientView view();
 
     /**
      * Returns what the client may read now, for updates to an earlier request. Does not count as a request.
      *
      * @throws RuntimeException with an error of the registry if the credentials are not valid any more
      */
-    View currentView();
+    ClientView currentView();
 
     /**
      * Returns the authenticated principal; empty for a client without credentials. Needs no permission, and does not count as a request.

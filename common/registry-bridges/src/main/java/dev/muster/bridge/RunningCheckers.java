@@ -3,7 +3,7 @@ package dev.muster.bridge;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
-import dev.muster.config.check.Checkers;
+import dev.muster.config.check.CheckerNames;
 import dev.muster.config.check.ServicePatterns;
 import dev.muster.config.system.SystemNames;
 import dev.muster.core.RegistryState;
@@ -23,8 +23,8 @@ public final class RunningCheckers {
 
     /** Finds the checkers. */
     public RunningCheckers(RegistryState state) {
-        for (ServiceEntry service : state.catalog().servicesAfter(SystemNames.NAMESPACE, Checkers.service(""))) {
-            Optional<String> group = Checkers.group(service.namespace(), service.service());
+        for (ServiceEntry service : state.catalog().servicesAfter(SystemNames.NAMESPACE, CheckerNames.service(""))) {
+            Optional<String> group = CheckerNames.group(service.namespace(), service.service());
             if (group.isEmpty()) {
                 break;
             }
@@ -32,7 +32,8 @@ public final class RunningCheckers {
                 Lease lease = state.leases().get(checker.lease());
                 if (checker.serving() && (lease == null || !lease.held())) {
                     groups.put(
-                            group.get(), Checkers.services(checker.toInstance().getMetadataMap()));
+                            group.get(),
+                            CheckerNames.services(checker.toInstance().getMetadataMap()));
                 }
             }
         }

@@ -4,11 +4,11 @@
  * registry by calls of its API. Start with {@link dev.muster.bridge.BridgeCaller}.
  *
  * <p>The node gives a bridge a {@code BridgeCaller} for each client, which applies access rules and limits
- * ({@code LocalClients}). Bridges have no data of their own: what Eureka knows of an instance and this registry has no
+ * ({@code BridgeCallerFactory}). Bridges have no data of their own: what Eureka knows of an instance and this registry has no
  * place for is one entry in the metadata of the instance ({@code EurekaEntry}). Clients that may see the same share
  * long lists in the {@code BoundedCache} of the node; a list that is too long for it is streamed.
  *
- * <p>A TTL check of Consul is a second lease; when it has ended, {@code MissedChecks} submits {@code MarkDown}.
+ * <p>A TTL check of Consul is a second lease; when it has ended, {@code ConsulTtlCheckMonitor} submits {@code MarkDown}.
  * {@code DiscoveryService} adds xDS to the client port, and sends each client what differs from its
  * {@code ResourceSubscription}.
  *
@@ -16,7 +16,7 @@
  *
  * <ul>
  *   <li>What bridges answer: {@code EurekaInstance}, {@code ConsulInstance}, {@code ServiceRecords},
- *       {@code Assignment}.
+ *       {@code AssignmentEncoder}.
  * </ul>
  *
  * <h2>Bridges run in the node, behind an interface</h2>

@@ -67,12 +67,12 @@ public final class RecordingNode implements BridgeCaller {
     public void authorize(Message request) {}
 
     @Override
-    public View view() {
+    public ClientView view() {
         return currentView();
     }
 
     @Override
-    public View currentView() {
+    public ClientView currentView() {
         throw new UnsupportedOperationException("a client needs no permission to read");
     }
 

@@ -73,14 +73,14 @@ public final class States {
             Supplier<RegistryState> state, Runnable onRequest, Supplier<QuorumContact> contact) {
         return new BridgeCaller() {
             @Override
-            public View view() {
+            public ClientView view() {
                 onRequest.run();
                 return currentView();
             }
 
             @Override
-            public View currentView() {
-                return new View(Objects.requireNonNull(state.get(), "no state yet"), "");
+            public ClientView currentView() {
+                return new ClientView(Objects.requireNonNull(state.get(), "no state yet"), "");
             }
 
             @Override

@@ -35,14 +35,14 @@ final class PackedNodes extends AbstractList<Node> {
 
     /** Appends an item. {@code start} is the index in the text at which it is written, also if it is an alias. */
     void append(Node item, int start) {
-        Packing.Writer out = new Packing.Writer();
+        PackedText.Writer out = new PackedText.Writer();
         pack(item, start, Collections.newSetFromMap(new IdentityHashMap<>()), out);
         items.add(out.packed());
     }
 
     @Override
     public Node get(int index) {
-        return unpack(new Packing.Reader(items.get(index)));
+        return unpack(new PackedText.Reader(items.get(index)));
     }
 
     @Override
@@ -55,7 +55,7 @@ final class PackedNodes extends AbstractList<Node> {
         return Optional.of(new Mark("", -1, line, 0, NO_SNIPPET, 0));
     }
 
-    private void pack(Node node, int start, Set<Node> seen, Packing.Writer out) {
+    private void pack(Node node, int start, Set<Node> seen, PackedText.Writer out) {
         Mark mark = node.getStartMark().orElseThrow();
         boolean isFirstUse = mark.getIndex() >= start && seen.add(node);
         if (isFirstUse && node instanceof ScalarNode scalar) {
@@ -72,7 +72,7 @@ final class PackedNodes extends AbstractList<Node> {
         }
     }
 
-    private Node unpack(Packing.Reader in) {
+    private Node unpack(PackedText.Reader in) {
         int kind = in.integer();
         if (kind == REFERENCE) {
             return referenced.get(in.integer());

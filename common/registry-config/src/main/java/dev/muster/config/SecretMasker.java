@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /**
  * Masks the values of secret variables in the output of a program. Values that are too short or too common to be secrets stay, because
- * masking them would make any text unreadable. A value that occurs as a part of a Java class name also stays; see {@link ClassNames}.
+ * masking them would make any text unreadable. A value that occurs as a part of a Java class name also stays; see {@link ClassNameFinder}.
  * Immutable.
  */
 public final class SecretMasker {
@@ -69,7 +69,7 @@ public final class SecretMasker {
         if (values.stream().noneMatch(text::contains)) {
             return text;
         }
-        ClassNames classNames = new ClassNames(text);
+        ClassNameFinder classNames = new ClassNameFinder(text);
         BitSet hidden = new BitSet();
         for (String value : values) {
             for (int start = text.indexOf(value); start >= 0; start = text.indexOf(value, start + value.length())) {

@@ -32,20 +32,22 @@ public abstract sealed class AtomicOutput implements AutoCloseable permits FileD
         if (isStandardOutput(target)) {
             return new StreamDraft(new FileOutputStream(FileDescriptor.out));
         }
-        Path file = Links.follow(target);
-        return Links.isStream(file)
+        Path file = SymbolicLinks.follow(target);
+        return SymbolicLinks.isStream(file)
                 ? new StreamDraft(Files.newOutputStream(file, StandardOpenOption.WRITE, StandardOpenOption.APPEND))
                 : new FileDraft(file, attributes);
     }
 
     /** Returns whether the target is the standard output of this process. Messages must not go there then. */
     public static boolean isStandardOutput(Path target) throws IOException {
-        return target.equals(STANDARD_OUTPUT) || Links.isStandardOutput(Links.follow(target));
+        return target.equals(STANDARD_OUTPUT) || SymbolicLinks.isStandardOutput(SymbolicLinks.follow(target));
     }
 
     /** Returns whether the target is a regular file or a folder that exists. */
     public static boolean exists(Path target) throws IOException {
-        return !isStandardOutput(target) && Files.exists(target) && !Links.isStream(Links.follow(target));
+        return !isStandardOutput(target)
+                && Files.exists(target)
+                && !SymbolicLinks.isStream(SymbolicLinks.follow(target));
     }
 
     /** Returns the stream for the data. */

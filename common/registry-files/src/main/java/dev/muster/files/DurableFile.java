@@ -55,8 +55,8 @@ public final class DurableFile {
     }
 
     private static Path regularTarget(Path file) throws IOException {
-        Path target = Links.follow(file);
-        if (Links.isStream(target)) {
+        Path target = SymbolicLinks.follow(file);
+        if (SymbolicLinks.isStream(target)) {
             throw new FileSystemException(file.toString(), null, "a pipe or a device (expected: a regular file)");
         }
         return target;

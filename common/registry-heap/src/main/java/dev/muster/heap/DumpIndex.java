@@ -36,8 +36,8 @@ final class DumpIndex implements HprofReader.Visitor {
     private final Map<Long, Long> classNames = new HashMap<>();
     private final Map<Long, Long> classesBySerial = new HashMap<>();
     private final Map<Long, ClassDump> classes = new LinkedHashMap<>();
-    private final Map<Long, Layout> layouts = new HashMap<>();
-    private final Map<ValueType, Layout> primitiveArrays = new EnumMap<>(ValueType.class);
+    private final Map<Long, ClassLayout> layouts = new HashMap<>();
+    private final Map<ValueType, ClassLayout> primitiveArrays = new EnumMap<>(ValueType.class);
     private final Map<Long, Frame> frames = new HashMap<>();
     private final Map<StackPosition, Long> stacks = new HashMap<>();
     private final List<Root> threads = new ArrayList<>();
@@ -125,12 +125,13 @@ final class DumpIndex implements HprofReader.Visitor {
         return roots;
     }
 
-    Layout layout(Header header) throws DumpException {
+    ClassLayout layout(Header header) throws DumpException {
         ValueType element = header.element();
         if (element != null && element != ValueType.REFERENCE) {
-            return primitiveArrays.computeIfAbsent(element, type -> new Layout(type.keyword() + "[]", List.of(), 0));
+            return primitiveArrays.computeIfAbsent(
+                    element, type -> new ClassLayout(type.keyword() + "[]", List.of(), 0));
         }
-        Layout layout = layouts.get(header.classId());
+        ClassLayout layout = layouts.get(header.classId());
         if (layout == null) {
             layout = newLayout(header.classId());
             layouts.put(header.classId(), layout);
@@ -138,8 +139,8 @@ final class DumpIndex implements HprofReader.Visitor {
         return layout;
     }
 
-    private Layout newLayout(long classId) throws DumpException {
-        List<Layout.Slot> references = new ArrayList<>();
+    private ClassLayout newLayout(long classId) throws DumpException {
+        List<ClassLayout.Slot> references = new ArrayList<>();
         long offset = 0;
         long heapBytes = 0;
         int depth = 0;
@@ -151,13 +152,13 @@ final class DumpIndex implements HprofReader.Visitor {
             for (Field field : dump.fields()) {
                 if (field.type() == ValueType.REFERENCE) {
                     String name = text(field.nameId());
-                    references.add(new Layout.Slot(name, offset, !(isReference && WEAK_FIELDS.contains(name))));
+                    references.add(new ClassLayout.Slot(name, offset, !(isReference && WEAK_FIELDS.contains(name))));
                 }
                 offset += field.type().dumpBytes();
                 heapBytes += field.type().heapBytes();
             }
         }
-        return new Layout(className(classId), List.copyOf(references), heapBytes);
+        return new ClassLayout(className(classId), List.copyOf(references), heapBytes);
     }
 
     private String inMethod(StackPosition position) {

@@ -19,13 +19,13 @@ final class ObjectGraph {
     /** Receives a reference. The field of an array's element has no name. */
     @FunctionalInterface
     interface ReferenceConsumer {
-        void accept(Layout.Slot field, int target);
+        void accept(ClassLayout.Slot field, int target);
     }
 
-    private static final Layout.Slot ELEMENT = new Layout.Slot("", 0, true);
+    private static final ClassLayout.Slot ELEMENT = new ClassLayout.Slot("", 0, true);
 
     private final long[] ids;
-    private final Layout[] layouts;
+    private final ClassLayout[] layouts;
     private final long[] sizes;
     private final int[] starts;
     private final int[] ends;
@@ -36,7 +36,7 @@ final class ObjectGraph {
 
     private ObjectGraph(int objects, int maxReferences) {
         ids = new long[objects];
-        layouts = new Layout[objects];
+        layouts = new ClassLayout[objects];
         sizes = new long[objects];
         starts = new int[objects];
         ends = new int[objects];
@@ -88,7 +88,7 @@ final class ObjectGraph {
 
     /** Returns the number of the object to which this field of {@code object} refers; negative if there is none. */
     int target(int object, String field) {
-        List<Layout.Slot> slots = layouts[object].references();
+        List<ClassLayout.Slot> slots = layouts[object].references();
         for (int i = 0; i < slots.size(); i++) {
             if (slots.get(i).name().equals(field)) {
                 return targets[starts[object] + i];
@@ -98,7 +98,7 @@ final class ObjectGraph {
     }
 
     void forEachReference(int object, ReferenceConsumer consumer) {
-        List<Layout.Slot> slots = layouts[object].references();
+        List<ClassLayout.Slot> slots = layouts[object].references();
         for (int i = starts[object]; i < ends[object]; i++) {
             if (targets[i] >= 0) {
                 consumer.accept(slots.isEmpty() ? ELEMENT : slots.get(i - starts[object]), targets[i]);
@@ -111,7 +111,7 @@ final class ObjectGraph {
         ids[listed++] = id;
     }
 
-    private void link(Header header, Layout layout, DumpInput content) throws IOException {
+    private void link(Header header, ClassLayout layout, DumpInput content) throws IOException {
         int object = find(header.id());
         check(object >= 0 && sizes[object] == 0);
         starts[object] = references;
@@ -120,7 +120,7 @@ final class ObjectGraph {
         if (element == null) {
             bytes = INSTANCE_HEADER_BYTES + layout.heapBytes();
             long start = content.position();
-            for (Layout.Slot slot : layout.references()) {
+            for (ClassLayout.Slot slot : layout.references()) {
                 content.skipTo(start + slot.offset());
                 addReference(content.id());
             }

@@ -71,7 +71,8 @@ public final class MemoryBudget {
     private final AtomicLong clientBytes = new AtomicLong();
     private final AtomicLong requestBytes = new AtomicLong();
     private final BoundedCache cache = new BoundedCache(this::cacheRoom);
-    private final DerivedData derived = new DerivedData(this::derivedRoom, () -> onRefusal(Use.CACHES));
+    private final DerivedDataBudget derived =
+            new DerivedDataBudget(this::derivedRoom, () -> onRefusal(BudgetCategory.CACHES));
     private final EarlierStates earlierStates;
     private final EvictableCalls holders;
     private final MemoryRefusalLog shortages;
@@ -90,7 +91,7 @@ public final class MemoryBudget {
     public MemoryBudget(long heapBytes, LongSupplier nanos) {
         this.heapBytes = heapBytes;
         this.earlierStates = new EarlierStates(
-                heapBytes / 4, heapBytes / 32, () -> stateBytes.getAsLong(), () -> onRefusal(Use.ANSWERS));
+                heapBytes / 4, heapBytes / 32, () -> stateBytes.getAsLong(), () -> onRefusal(BudgetCategory.ANSWERS));
         this.holders = new EvictableCalls(nanos);
         this.shortages = new MemoryRefusalLog(nanos);
     }
@@ -111,11 +112,11 @@ public final class MemoryBudget {
 
     /** The memory that clients, requests and answers have now. Caches are not included. */
     public long used() {
-        return used(Use.CLIENTS) + used(Use.REQUESTS) + used(Use.ANSWERS);
+        return used(BudgetCategory.CLIENTS) + used(BudgetCategory.REQUESTS) + used(BudgetCategory.ANSWERS);
     }
 
     /** The part of the budget that one use has now. */
-    public synchronized long used(Use use) {
+    public synchronized long used(BudgetCategory use) {
         return switch (use) {
             case CLIENTS -> clientBytes.get();
             case REQUESTS -> requestBytes.get();
@@ -142,7 +143,7 @@ public final class MemoryBudget {
     }
 
     /** The memory account for data that is derived from the whole state: the overview of all hosts and services. */
-    public DerivedData derived() {
+    public DerivedDataBudget derived() {
         return derived;
     }
 
@@ -176,7 +177,7 @@ public final class MemoryBudget {
         long sixteenth = capacity() / 16;
         long limit = Math.min(12 * sixteenth, 15 * sixteenth - requestBytes.get());
         return take(
-                Use.CLIENTS,
+                BudgetCategory.CLIENTS,
                 clientBytes,
                 bytes,
                 pressure == Pressure.CRITICAL ? Math.min(limit, criticalClientLimit) : limit);
@@ -187,7 +188,7 @@ public final class MemoryBudget {
      * client is admitted. Returns null if there is no room.
      */
     public @Nullable Share forCall(long bytes) {
-        return take(Use.CLIENTS, clientBytes, bytes, capacity() - requestBytes.get());
+        return take(BudgetCategory.CLIENTS, clientBytes, bytes, capacity() - requestBytes.get());
     }
 
     /**
@@ -195,7 +196,9 @@ public final class MemoryBudget {
      * Returns null if there is no room.
      */
     public @Nullable Share forRequest(long bytes) {
-        return bytes <= SHORT_CALL_BYTES ? forCall(bytes) : take(Use.REQUESTS, requestBytes, bytes, requestRoom(bytes));
+        return bytes <= SHORT_CALL_BYTES
+                ? forCall(bytes)
+                : take(BudgetCategory.REQUESTS, requestBytes, bytes, requestRoom(bytes));
     }
 
     /** Takes memory for a request, and adds it to the {@link EvictableCalls}. Returns null if there is no room. */
@@ -212,7 +215,7 @@ public final class MemoryBudget {
         if (pressure == Pressure.NONE || bytes <= SHORT_CALL_BYTES) {
             return forRequest(bytes, evict);
         }
-        Share share = take(Use.REQUESTS, requestBytes, bytes, Math.max(requestRoom(bytes), heapBytes / 32));
+        Share share = take(BudgetCategory.REQUESTS, requestBytes, bytes, Math.max(requestRoom(bytes), heapBytes / 32));
         return share == null ? null : share.and(holders.add(bytes, evict));
     }
 
@@ -241,7 +244,7 @@ public final class MemoryBudget {
                 || clientBytes.get() + requests + cacheBytes() > capacity() / 2;
     }
 
-    private @Nullable Share take(Use use, AtomicLong used, long bytes, long limit) {
+    private @Nullable Share take(BudgetCategory use, AtomicLong used, long bytes, long limit) {
         if (used.addAndGet(bytes) > limit) {
             used.addAndGet(-bytes);
             onRefusal(use);
@@ -260,7 +263,7 @@ public final class MemoryBudget {
         if (add(answer, false)) {
             return answer;
         }
-        onRefusal(Use.ANSWERS);
+        onRefusal(BudgetCategory.ANSWERS);
         return null;
     }
 
@@ -308,7 +311,7 @@ public final class MemoryBudget {
         return fits;
     }
 
-    private void onRefusal(Use use) {
+    private void onRefusal(BudgetCategory use) {
         shortages.onRefusal(use, this::describe);
         holders.evictOverdue();
     }
@@ -322,7 +325,7 @@ public final class MemoryBudget {
     }
 
     private String describe() {
-        return Stream.of(Use.values())
+        return Stream.of(BudgetCategory.values())
                 .map(use -> use.label() + " have " + Quota.text(used(use)))
                 .collect(Collectors.joining(
                         ", ",

@@ -25,7 +25,7 @@ public final class MemoryRefusalLog {
 
     // This object guards the following fields.
 
-    private final Map<Use, Long> refusals = new EnumMap<>(Use.class);
+    private final Map<BudgetCategory, Long> refusals = new EnumMap<>(BudgetCategory.class);
     private long failedAllocations;
     private long lastRefusal;
     private long nextWarning;
@@ -39,7 +39,7 @@ public final class MemoryRefusalLog {
         this.nextError = nextWarning;
     }
 
-    synchronized void onRefusal(Use use, Supplier<String> reason) {
+    synchronized void onRefusal(BudgetCategory use, Supplier<String> reason) {
         refusals.merge(use, 1L, Long::sum);
         long now = nanos.getAsLong();
         lastRefusal = now;
@@ -92,7 +92,7 @@ public final class MemoryRefusalLog {
     }
 
     /** The number of memory reservations for this use that were refused or had to wait. */
-    public synchronized long refusals(Use use) {
+    public synchronized long refusals(BudgetCategory use) {
         return refusals.getOrDefault(use, 0L);
     }
 

@@ -54,14 +54,14 @@
  *       sent. The frame of a watch waits for room.
  *   <li>Connections ({@code BoundedServerChannel}), calls ({@code BudgetInterceptor}), watches and the names of xDS
  *       take a fixed share when they begin.
- *   <li>A request over gRPC counts in {@code ReceiveBuffers} while it arrives. Then {@code ParsedSize} estimates its
+ *   <li>A request over gRPC counts in {@code ReceiveBufferLimiter} while it arrives. Then {@code ParsedSize} estimates its
  *       objects before they are created, and {@code BudgetedCall} or the {@code FrameMemory} of a session counts them
  *       until the answer.
  *   <li>A request over HTTP counts in {@code RequestMemory} until its exchange ends, and in parsed form in
  *       {@code LocalCalls}. {@code LeaderBuffers} counts what a follower has received for a forwarded call.
- *   <li>The overview of the fleet counts as {@code DerivedData} while it is built. {@code HostTallies} creates one host
+ *   <li>The overview of the fleet counts as {@code DerivedDataBudget} while it is built. {@code HostTallies} creates one host
  *       at a time.
- *   <li>Each call that holds memory is in {@code EvictableCalls}, with a task that evicts it ({@code CallAborts}). A refusal
+ *   <li>Each call that holds memory is in {@code EvictableCalls}, with a task that evicts it ({@code CallAborter}). A refusal
  *       evicts the overdue calls. The {@code CircuitBreaker}, which {@code MemoryMonitor} runs, evicts the largest
  *       ones.
  *   <li>{@code EarlierStates} bounds what slow readers and reads of the past keep of earlier states, and a

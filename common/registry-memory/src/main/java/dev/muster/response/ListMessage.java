@@ -16,13 +16,13 @@ import java.util.List;
  * @param field the number of the list in {@code head}
  * @param envelope the numbers of the fields that lead from the sent message to {@code head}; empty if that is sent itself
  */
-public record ListMessage(Message head, int field, Elements elements, List<Integer> envelope) implements Payload {
+public record ListMessage(Message head, int field, ListElements elements, List<Integer> envelope) implements Payload {
     /** Copies the list. */
     public ListMessage {
         envelope = List.copyOf(envelope);
     }
 
-    public ListMessage(Message head, int field, Elements elements) {
+    public ListMessage(Message head, int field, ListElements elements) {
         this(head, field, elements, List.of());
     }
 

@@ -69,7 +69,7 @@ final class MemoryBudgetTest {
 
     @ParameterizedTest
     @EnumSource
-    void eachKindOfRefusalIsCountedAndEvictsOverdueRequests(Use use) {
+    void eachKindOfRefusalIsCountedAndEvictsOverdueRequests(BudgetCategory use) {
         List<String> evicted = new ArrayList<>();
         assertThat(budget.forAnswer(500 * MB)).isNotNull();
         assertThat(budget.forRequest(MB, () -> evicted.add("waiting"))).isNotNull();

@@ -53,13 +53,13 @@ final class MusterNameResolver extends NameResolver {
             List.of(new EquivalentAddressGroup(InetSocketAddress.createUnresolved("no-serving-instance.invalid", 0)));
 
     private final Supplier<MusterClient> client;
-    private final ParkedViews parked;
+    private final IdleViewCache parked;
     private final Target target;
     private final SynchronizationContext context;
     private final ScheduledExecutorService timers;
     private final Executor blockingWork;
     private final ConfigOrError serviceConfig;
-    private final HostNames hosts;
+    private final HostNameCache hosts;
 
     private @Nullable Listener2 listener;
     private @Nullable ServiceView view;
@@ -71,7 +71,11 @@ final class MusterNameResolver extends NameResolver {
     private SynchronizationContext.@Nullable ScheduledHandle retry;
 
     MusterNameResolver(
-            Supplier<MusterClient> client, ParkedViews parked, HostNames.Lookup lookup, Target target, Args args) {
+            Supplier<MusterClient> client,
+            IdleViewCache parked,
+            HostNameCache.Lookup lookup,
+            Target target,
+            Args args) {
         this.client = client;
         this.parked = parked;
         this.target = target;
@@ -80,7 +84,7 @@ final class MusterNameResolver extends NameResolver {
         Executor offload = args.getOffloadExecutor();
         this.blockingWork = offload == null ? ForkJoinPool.commonPool() : offload;
         this.serviceConfig = args.getServiceConfigParser().parseServiceConfig(SERVICE_CONFIG);
-        this.hosts = new HostNames(lookup, blockingWork, context, this::hostAnswered);
+        this.hosts = new HostNameCache(lookup, blockingWork, context, this::hostAnswered);
     }
 
     @Override

@@ -95,9 +95,9 @@ public final class MusterNameResolverProvider extends NameResolverProvider {
     private final String scheme;
     private final Supplier<MusterClient> client;
     private final int priority;
-    private final HostNames.Lookup lookup;
+    private final HostNameCache.Lookup lookup;
     private final Function<String, InstanceSelector> selectors;
-    private final ParkedViews parked = new ParkedViews();
+    private final IdleViewCache parked = new IdleViewCache();
 
     /** Creates a provider with a client of its own, which connects when the first channel needs it. */
     public MusterNameResolverProvider() {
@@ -130,12 +130,12 @@ public final class MusterNameResolverProvider extends NameResolverProvider {
     }
 
     /** Creates a provider that asks another name service for the addresses of hosts. */
-    MusterNameResolverProvider(String scheme, MusterClient client, HostNames.Lookup lookup) {
+    MusterNameResolverProvider(String scheme, MusterClient client, HostNameCache.Lookup lookup) {
         this(scheme, () -> client, PRIORITY_IF_REGISTERED, lookup);
     }
 
     private MusterNameResolverProvider(
-            String scheme, Supplier<MusterClient> client, int priority, HostNames.Lookup lookup) {
+            String scheme, Supplier<MusterClient> client, int priority, HostNameCache.Lookup lookup) {
         this(scheme, client, priority, lookup, service -> InstanceSelector.ALL);
     }
 
@@ -143,7 +143,7 @@ public final class MusterNameResolverProvider extends NameResolverProvider {
             String scheme,
             Supplier<MusterClient> client,
             int priority,
-            HostNames.Lookup lookup,
+            HostNameCache.Lookup lookup,
             Function<String, InstanceSelector> selectors) {
         this.scheme = scheme;
         this.client = client;

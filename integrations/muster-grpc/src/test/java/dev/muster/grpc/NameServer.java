@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 
 /** A name service that a test controls. It answers for IP addresses and for the names that it knows. Thread-safe. */
-final class NameServer implements HostNames.Lookup, AutoCloseable {
+final class NameServer implements HostNameCache.Lookup, AutoCloseable {
     private final Map<String, InetAddress[]> known = new ConcurrentHashMap<>();
     private final Map<String, CountDownLatch> silent = new ConcurrentHashMap<>();
     private final Map<String, Integer> requests = new ConcurrentHashMap<>();

@@ -42,12 +42,12 @@ class ChannelsAutoConfiguration {
      * before the customizers of the application, which may set another policy.
      */
     @Bean
-    <T extends ManagedChannelBuilder<T>> ChannelServiceConfig<T> musterChannelServiceConfig(
+    <T extends ManagedChannelBuilder<T>> ServiceConfigCustomizer<T> musterChannelServiceConfig(
             Environment environment, ObjectProvider<VirtualTargets> targets, ListableBeanFactory beans) {
         boolean propertiesComeLast = beans.containsBean(PROPERTIES_CUSTOMIZER)
                 && beans.findAnnotationOnBean(PROPERTIES_CUSTOMIZER, Order.class) == null;
-        return new ChannelServiceConfig<>(
-                new ConfiguredChannels(environment, targets.getIfUnique()),
+        return new ServiceConfigCustomizer<>(
+                new ChannelPropertyReader(environment, targets.getIfUnique()),
                 propertiesComeLast ? Ordered.LOWEST_PRECEDENCE : AFTER_PROPERTIES);
     }
 }

@@ -76,10 +76,11 @@ public final class IdReport {
     synchronized void check(KeyspaceDetails keyspace) {
         List<Use> ids = usesOf(keyspace.info().name());
         if (!ids.isEmpty()) {
-            Stream<String> types = ids.stream().flatMap(use -> IdFit.ofType(use.id(), use.type(), keyspace).stream());
+            Stream<String> types =
+                    ids.stream().flatMap(use -> KeyspaceFitCheck.ofType(use.id(), use.type(), keyspace).stream());
             replace(
                     keyspace.info().name(),
-                    Stream.concat(types, IdFit.ofRate(keyspace, narrowest(ids)).stream())
+                    Stream.concat(types, KeyspaceFitCheck.ofRate(keyspace, narrowest(ids)).stream())
                             .toList());
         }
     }
@@ -107,7 +108,7 @@ public final class IdReport {
         replace(
                 keyspace,
                 List.of("keyspace " + keyspace + " does not exist, so inserts fail; run "
-                        + IdFit.creation(keyspace, narrowest(usesOf(keyspace)))));
+                        + KeyspaceFitCheck.creation(keyspace, narrowest(usesOf(keyspace)))));
     }
 
     private synchronized void unchecked(String keyspace, String reason) {

@@ -71,7 +71,7 @@ public class MusterAutoConfiguration {
             ApplicationEventPublisher publisher,
             Environment environment) {
         if (self.isRegistered()) {
-            ShutdownTimeout.warnIfItCuts(properties.discovery().drain(), environment);
+            ShutdownTimeoutCheck.warnIfItCuts(properties.discovery().drain(), environment);
         }
         return new ApplicationRegistration(client, self, properties.discovery(), publisher, RETRY_PAUSE);
     }
@@ -79,8 +79,8 @@ public class MusterAutoConfiguration {
     /** Reports the health of this application. */
     @Bean(destroyMethod = "close")
     @ConditionalOnProperty("muster.discovery.health")
-    HealthReports musterHealthReports(ApplicationContext beans, ApplicationRegistration application) {
-        return new HealthReports(beans, application, HEALTH_PAUSE);
+    HealthStatusPoller musterHealthReports(ApplicationContext beans, ApplicationRegistration application) {
+        return new HealthStatusPoller(beans, application, HEALTH_PAUSE);
     }
 
     /** Collects the problems of {@code @MusterId}. */
@@ -91,8 +91,8 @@ public class MusterAutoConfiguration {
 
     /** Reports each {@code @MusterId} that nothing reads. */
     @Bean
-    AnnotatedIds musterAnnotatedIds(ApplicationContext context, IdReport report) {
-        return new AnnotatedIds(context, report);
+    IneffectiveIdDetector musterAnnotatedIds(ApplicationContext context, IdReport report) {
+        return new IneffectiveIdDetector(context, report);
     }
 
     /** The name resolver, if muster-grpc is on the class path. */
@@ -100,8 +100,8 @@ public class MusterAutoConfiguration {
     @ConditionalOnClass(MusterNameResolverProvider.class)
     static class Grpc {
         @Bean
-        static ChannelNames musterChannelNames() {
-            return new ChannelNames();
+        static NameResolverRegistrar musterChannelNames() {
+            return new NameResolverRegistrar();
         }
     }
 

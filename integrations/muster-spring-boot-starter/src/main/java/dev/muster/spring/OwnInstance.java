@@ -32,14 +32,14 @@ public final class OwnInstance {
 
     private final MusterProperties properties;
     private final Environment environment;
-    private final OwnAddress address;
+    private final AdvertisedAddressFinder address;
     /** The port of a gRPC server that announces it by an event instead of a property; 0 if there is no such server. */
     private volatile int grpcPort;
 
     OwnInstance(MusterProperties properties, Environment environment) {
         this.properties = properties;
         this.environment = environment;
-        this.address = new OwnAddress(properties.endpoints());
+        this.address = new AdvertisedAddressFinder(properties.endpoints());
     }
 
     Environment environment() {

@@ -57,7 +57,7 @@ final class HealthTest {
                 "--management.health.diskspace.path=" + data);
         await().untilAsserted(() -> assertThat(statuses()).containsExactly(InstanceStatus.DOWN));
 
-        try (HealthReports frequent = new HealthReports(
+        try (HealthStatusPoller frequent = new HealthStatusPoller(
                 application, application.getBean(ApplicationRegistration.class), Duration.ofMillis(100))) {
             frequent.afterSingletonsInstantiated();
             Files.createDirectory(data);

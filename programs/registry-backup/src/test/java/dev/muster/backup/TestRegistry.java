@@ -5,7 +5,7 @@ import dev.muster.core.Limits;
 import dev.muster.core.RegistryState;
 import dev.muster.core.apply.Outcome;
 import dev.muster.core.apply.Registry;
-import dev.muster.core.catalog.Registrations;
+import dev.muster.core.catalog.RegistrationEncoder;
 import dev.muster.core.snapshot.SnapshotCodec;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Genesis;
@@ -94,7 +94,7 @@ final class TestRegistry {
     }
 
     static Registration registration(String service, String id) {
-        return Registrations.of(RegisterRequest.newBuilder()
+        return RegistrationEncoder.of(RegisterRequest.newBuilder()
                 .setInstance(Instance.newBuilder()
                         .setKey(InstanceKey.newBuilder().setService(service).setId(id))
                         .addEndpoints(Endpoint.newBuilder()

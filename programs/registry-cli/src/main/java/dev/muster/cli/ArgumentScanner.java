@@ -17,11 +17,11 @@ final class ArgumentScanner {
     private static final String END_OF_OPTIONS = "--";
 
     private final Commands commands;
-    private final Arguments arguments;
+    private final ArgumentReader arguments;
     private final List<String> scanned = new ArrayList<>();
     private boolean helpOption;
 
-    ArgumentScanner(Commands commands, Arguments arguments) {
+    ArgumentScanner(Commands commands, ArgumentReader arguments) {
         this.commands = commands;
         this.arguments = arguments;
     }

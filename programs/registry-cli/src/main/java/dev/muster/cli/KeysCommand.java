@@ -88,7 +88,7 @@ final class KeysCommand {
         return context.run(client -> {
             KeyspaceDefinition definition = share == null ? whole : whole.share(share.part(), share.parts());
             KeyspaceDetails details = rate.isAuto()
-                    ? new AutomaticRate(client.keyspaces(), context.output()).create(definition)
+                    ? new AutoRateApplier(client.keyspaces(), context.output()).create(definition)
                     : client.keyspaces().create(definition);
             KeyspaceInfo created = details.info();
             context.output()
@@ -229,7 +229,7 @@ final class KeysCommand {
         }
         return context.run(client -> {
             KeyspaceUpdate update = rate.isAuto()
-                    ? new AutomaticRate(client.keyspaces(), context.output()).complete(name, given)
+                    ? new AutoRateApplier(client.keyspaces(), context.output()).complete(name, given)
                     : given;
             if (!yes && update.rate().isPresent()) {
                 KeyspaceInfo before = client.keyspaces().details(name).info();
@@ -350,7 +350,7 @@ final class KeysCommand {
                     KeyspaceView.outlook(keyspace.info(), keyspace.rate().get()));
         } else if (output.isTable() && keyspace.info().width() < MIN_WIDTH_WITH_EPOCH) {
             output.printMessage("without a rate, a restore closes this keyspace; "
-                    + AutomaticRate.command(keyspace.info().name()) + " adds one");
+                    + AutoRateApplier.command(keyspace.info().name()) + " adds one");
         }
         warn(keyspace);
     }

@@ -27,7 +27,7 @@ public final class Main {
     /** Runs the command and ends the process with its exit code. */
     public static void main(String[] arguments) {
         Instant now = Instant.now();
-        Preloading preloading = preload();
+        ClassPreloader preloading = preload();
         Instant started = Instant.EPOCH.plus(
                 Long.getLong("muster.started", ChronoUnit.MICROS.between(Instant.EPOCH, now)), ChronoUnit.MICROS);
         StopSignal stop = new StopSignal();
@@ -52,11 +52,11 @@ public final class Main {
         System.exit(exitCode);
     }
 
-    private static Preloading preload() {
+    private static ClassPreloader preload() {
         String list = System.getProperty("muster.preload");
         return list == null || Runtime.getRuntime().availableProcessors() == 1
-                ? Preloading.NONE
-                : Preloading.start(Path.of(list), ClassLoader.getSystemClassLoader());
+                ? ClassPreloader.NONE
+                : ClassPreloader.start(Path.of(list), ClassLoader.getSystemClassLoader());
     }
 
     private static MusterClient connect(CommandSettings settings, Duration sessionTtl) {

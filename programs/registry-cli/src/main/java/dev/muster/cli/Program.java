@@ -73,7 +73,7 @@ final class Program {
     private int execute(String[] arguments) {
         String[] scanned;
         try {
-            scanned = new ArgumentScanner(commands, new Arguments(arguments)).scan();
+            scanned = new ArgumentScanner(commands, new ArgumentReader(arguments)).scan();
         } catch (ParameterException e) {
             return reportInvalidCommandLine(e, arguments);
         } catch (CliException e) {

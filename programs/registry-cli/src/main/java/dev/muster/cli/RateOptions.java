@@ -28,7 +28,7 @@ final class RateOptions {
                     + "Default: the rate of one day, and at most a sixteenth of the range.")
     private @Nullable Long burst;
 
-    /** Whether the rate is left to {@link AutomaticRate}, so that {@code addTo} adds only the burst. */
+    /** Whether the rate is left to {@link AutoRateApplier}, so that {@code addTo} adds only the burst. */
     boolean isAuto() {
         return rate != null && rate.perSecond().isEmpty();
     }

@@ -78,7 +78,8 @@ final class ArgumentScannerTest {
         Commands commands = new Commands(
                 top, new Context(top.options(), Map.of(), console, shell.muster::connect, shell.stop, () -> 0));
         String[] line = {"--namespace", "status", "services", "get", "keys"};
-        assertThat(new ArgumentScanner(commands, new Arguments(line)).scan()).isEqualTo(line);
+        assertThat(new ArgumentScanner(commands, new ArgumentReader(line)).scan())
+                .isEqualTo(line);
         assertThat(commands.top().getSubcommands()).containsOnlyKeys("services");
     }
 

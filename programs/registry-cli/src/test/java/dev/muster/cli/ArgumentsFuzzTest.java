@@ -67,6 +67,6 @@ final class ArgumentsFuzzTest implements FuzzTarget {
                 },
                 new StopSignal(),
                 () -> 0);
-        return new ArgumentScanner(new Commands(top, context), new Arguments(words)).scan().length > 0;
+        return new ArgumentScanner(new Commands(top, context), new ArgumentReader(words)).scan().length > 0;
     }
 }

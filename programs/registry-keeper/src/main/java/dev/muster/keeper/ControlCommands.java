@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper;
 
-import static dev.muster.keeper.control.Tasks.waitFor;
+import static dev.muster.keeper.control.TaskWaiter.waitFor;
 
 import dev.muster.client.InstanceKey;
 import dev.muster.config.SecretVariables;
+import dev.muster.host.control.ControlAnswer;
 import dev.muster.host.control.HistoryAnswer;
 import dev.muster.host.control.IncidentList;
 import dev.muster.host.control.LogFile;
-import dev.muster.host.control.Outcome;
 import dev.muster.host.control.RefusalException;
 import dev.muster.host.control.Request;
 import dev.muster.host.control.RequestHandler;
@@ -20,7 +20,7 @@ import dev.muster.host.control.UnitPhase;
 import dev.muster.host.control.UnitStatus;
 import dev.muster.host.control.UnitStatus.Maintenance;
 import dev.muster.host.control.UnitStatusBuilder;
-import dev.muster.keeper.history.Histories;
+import dev.muster.keeper.history.ReleaseHistoryStore;
 import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.incident.IncidentArchive;
 import dev.muster.keeper.incident.IncidentJournal;
@@ -80,7 +80,7 @@ final class ControlCommands implements RequestHandler {
             KeeperConfig config,
             HostUnits units,
             RolloutCoordinator operations,
-            Histories histories,
+            ReleaseHistoryStore histories,
             HistoryRecorder recorder,
             KeeperContext context,
             Supplier<String> registry,
@@ -109,7 +109,7 @@ final class ControlCommands implements RequestHandler {
     }
 
     @Override
-    public Outcome control(Request.Control request) {
+    public ControlAnswer control(Request.Control request) {
         String name = singleUnit(request);
         return switch (request.action()) {
             case START -> start(name, "is started", Unit::start);
@@ -123,7 +123,7 @@ final class ControlCommands implements RequestHandler {
     }
 
     @Override
-    public Outcome pause(Request.Pause request) {
+    public ControlAnswer pause(Request.Pause request) {
         String name = singleUnit(request);
         long millis = request.millis();
         if (millis < 1 || millis > MAX_PAUSE) {
@@ -198,7 +198,7 @@ final class ControlCommands implements RequestHandler {
     }
 
     @Override
-    public Outcome cancel(Request.Cancel request) {
+    public ControlAnswer cancel(Request.Cancel request) {
         return onLoop(rollouts::cancel);
     }
 
@@ -302,11 +302,11 @@ final class ControlCommands implements RequestHandler {
                 .collect(Collectors.joining("; "));
     }
 
-    private Outcome updateUnit(String name, String outcome, Consumer<Unit> change) {
+    private ControlAnswer updateUnit(String name, String outcome, Consumer<Unit> change) {
         return onLoop(() -> {
             Unit unit = unit(name);
             change.accept(unit);
-            return new Outcome(unit.unit() + " " + outcome);
+            return new ControlAnswer(unit.unit() + " " + outcome);
         });
     }
 
@@ -314,7 +314,7 @@ final class ControlCommands implements RequestHandler {
      * Starts or restarts a unit. The response contains the sequence number of the process start that the client should wait for, and
      * the maximum time until that process is ready. Clients can poll the state with {@code ps}.
      */
-    private Outcome start(String name, String outcome, Consumer<Unit> change) {
+    private ControlAnswer start(String name, String outcome, Consumer<Unit> change) {
         Manifest manifest = onLoop(() -> unit(name).manifest());
         boolean hasChanged = Manifests.hasChanged(manifests, manifest);
         try {
@@ -327,7 +327,7 @@ final class ControlCommands implements RequestHandler {
             operations.checkMayStart();
             Unit unit = unit(name);
             change.accept(unit);
-            return new Outcome(
+            return new ControlAnswer(
                     unit.unit() + " " + outcome,
                     Optional.of(unit.wantedStart()),
                     Optional.of(unit.maxRestartTime().toMillis()),
@@ -343,10 +343,10 @@ final class ControlCommands implements RequestHandler {
      * Stops a unit. The response contains the maximum time until the unit is down. Clients can poll the state with
      * {@code ps}.
      */
-    private Outcome stop(String name) {
+    private ControlAnswer stop(String name) {
         Unit unit = units.recover(name).orElseGet(() -> unit(name));
         unit.stop();
-        return new Outcome(
+        return new ControlAnswer(
                 unit.unit() + (unit.storageProblem().isEmpty() ? " is stopped, and stays so" : " is stopped"),
                 Optional.empty(),
                 Optional.of(unit.maxStopTime().toMillis()),
@@ -354,10 +354,10 @@ final class ControlCommands implements RequestHandler {
                         .map(problem -> "the next keeper may start " + unit.unit() + " again: " + problem));
     }
 
-    private Outcome reload(String name) {
+    private ControlAnswer reload(String name) {
         CompletableFuture<String> outcome =
                 CompletableFuture.supplyAsync(() -> unit(name), loop).thenCompose(Unit::reload);
-        return new Outcome(waitFor(outcome));
+        return new ControlAnswer(waitFor(outcome));
     }
 
     /**

@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper;
 
-import static dev.muster.keeper.control.Tasks.waitFor;
+import static dev.muster.keeper.control.TaskWaiter.waitFor;
 
 import dev.muster.config.FileProblem;
 import dev.muster.files.DurableFile;
-import dev.muster.host.control.Busy;
+import dev.muster.host.control.BusyAnswer;
 import dev.muster.host.control.HistoryAnswer;
 import dev.muster.host.control.RefusalException;
 import dev.muster.host.control.ReleaseList;
 import dev.muster.host.control.Request;
 import dev.muster.host.control.Request.RolloutOptions;
 import dev.muster.host.control.RolloutAnswer;
-import dev.muster.keeper.history.Histories;
 import dev.muster.keeper.history.History;
 import dev.muster.keeper.history.Release;
-import dev.muster.keeper.history.ReleaseFiles;
+import dev.muster.keeper.history.ReleaseFingerprints;
+import dev.muster.keeper.history.ReleaseHistoryStore;
 import dev.muster.keeper.manifest.FilePermissionCheck;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Manifests;
@@ -48,7 +48,7 @@ final class HistoryCommands {
     private final HostUnits units;
     private final RolloutCoordinator operations;
     private final RolloutCommands rollouts;
-    private final Histories histories;
+    private final ReleaseHistoryStore histories;
     private final KeeperContext context;
 
     private volatile Optional<Rollback> lastRollback = Optional.empty();
@@ -98,7 +98,7 @@ final class HistoryCommands {
             HostUnits units,
             RolloutCoordinator operations,
             RolloutCommands rollouts,
-            Histories histories,
+            ReleaseHistoryStore histories,
             KeeperContext context) {
         this.config = config;
         this.units = units;
@@ -110,7 +110,7 @@ final class HistoryCommands {
 
     HistoryAnswer history(Request.History request) {
         String name = manifestName(request.unit());
-        Optional<Busy> busy =
+        Optional<BusyAnswer> busy =
                 request.waits() ? onLoop(() -> rollouts.busy(new RolloutOptions(false, false))) : Optional.empty();
         if (busy.isPresent()) {
             return busy.get();
@@ -130,7 +130,7 @@ final class HistoryCommands {
 
     RolloutAnswer rollback(Request.Rollback request) {
         String name = manifestName(request.unit());
-        Optional<Busy> busy = onLoop(() -> busy(request, name));
+        Optional<BusyAnswer> busy = onLoop(() -> busy(request, name));
         if (busy.isPresent()) {
             return new RolloutAnswer(busy.get());
         }
@@ -141,9 +141,9 @@ final class HistoryCommands {
      * Returns the busy answer if a rollout is running. If that is a rollback of this manifest, the answer names its
      * target release, so that a repeated command does not roll back twice.
      */
-    private Optional<Busy> busy(Request.Rollback request, String name) {
+    private Optional<BusyAnswer> busy(Request.Rollback request, String name) {
         return rollouts.busy(request.options())
-                .map(busy -> request.to().isPresent() ? busy : new Busy(busy.state(), runningTarget(name)));
+                .map(busy -> request.to().isPresent() ? busy : new BusyAnswer(busy.state(), runningTarget(name)));
     }
 
     private Optional<String> runningTarget(String name) {
@@ -161,7 +161,7 @@ final class HistoryCommands {
         Release release = request.to().map(id -> named(view, name, id)).orElseGet(() -> previous(view, name));
         boolean isInForce = view.ids().equals(Set.of(release.id()));
         if (!isInForce) {
-            ReleaseFiles.change(release).ifPresent(change -> {
+            ReleaseFingerprints.change(release).ifPresent(change -> {
                 throw new RefusalException("release " + release.id() + " of " + name + " cannot return: " + change
                         + " (expected: the files with which it has served); nothing was changed");
             });

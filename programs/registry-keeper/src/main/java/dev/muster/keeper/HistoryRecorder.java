@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper;
 
-import dev.muster.keeper.history.Histories;
+import dev.muster.keeper.history.ReleaseHistoryStore;
 import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.rollout.DeploymentOutcome;
 import dev.muster.keeper.rollout.HostUnits;
-import dev.muster.keeper.rollout.Outcome;
 import dev.muster.keeper.rollout.RolloutCoordinator;
 import dev.muster.keeper.unit.Unit;
 import dev.muster.keeper.unit.UnitDeployer;
@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 final class HistoryRecorder {
     private final HostUnits units;
     private final RolloutCoordinator operations;
-    private final Histories histories;
+    private final ReleaseHistoryStore histories;
 
     /**
      * By manifest name: the text last reported to the history, and the text of a deployment that has succeeded since.
@@ -30,7 +30,7 @@ final class HistoryRecorder {
 
     private final Map<String, String> deployed = new HashMap<>();
 
-    HistoryRecorder(HostUnits units, RolloutCoordinator operations, Histories histories) {
+    HistoryRecorder(HostUnits units, RolloutCoordinator operations, ReleaseHistoryStore histories) {
         this.units = units;
         this.operations = operations;
         this.histories = histories;
@@ -41,7 +41,7 @@ final class HistoryRecorder {
      * {@link RolloutCoordinator}, before another rollout can begin.
      */
     void tick(Instant now) {
-        for (Outcome outcome : operations.takeOutcomes()) {
+        for (DeploymentOutcome outcome : operations.takeOutcomes()) {
             Manifest manifest = outcome.manifest();
             outcome.failure()
                     .ifPresentOrElse(

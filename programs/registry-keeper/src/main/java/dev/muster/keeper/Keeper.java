@@ -9,7 +9,7 @@ import dev.muster.host.SteadyClock;
 import dev.muster.keeper.analysis.DumpAnalyzer;
 import dev.muster.keeper.control.ControlSocket;
 import dev.muster.keeper.disk.LogGuard;
-import dev.muster.keeper.history.Histories;
+import dev.muster.keeper.history.ReleaseHistoryStore;
 import dev.muster.keeper.incident.ArchiveBounds;
 import dev.muster.keeper.incident.IncidentArchive;
 import dev.muster.keeper.incident.IncidentJournal;
@@ -28,7 +28,7 @@ import dev.muster.keeper.report.UnitReporter;
 import dev.muster.keeper.rollout.HostUnits;
 import dev.muster.keeper.rollout.RolloutCoordinator;
 import dev.muster.keeper.rollout.Shutdown;
-import dev.muster.keeper.rollout.Startup;
+import dev.muster.keeper.rollout.StartupManifestLoader;
 import dev.muster.keeper.takeover.Takeover;
 import dev.muster.keeper.unit.Unit;
 import dev.muster.keeper.unit.context.KeeperContext;
@@ -83,7 +83,7 @@ final class Keeper implements AutoCloseable {
     private final KeeperRegistration ownRegistration;
     private final RolloutCoordinator operations;
     private final DumpAnalyzer analyzer;
-    private final Histories histories;
+    private final ReleaseHistoryStore histories;
     private final HistoryRecorder recorder;
     private final FileChannel lock;
     private final LogRotation logs;
@@ -127,9 +127,9 @@ final class Keeper implements AutoCloseable {
         ownRegistration =
                 new KeeperRegistration(config, desired -> access.setDesired(KeeperRegistration.NAME, desired));
         units = new HostUnits(context, access, config.host());
-        Startup startup = new Startup(config.manifests(), config.host(), units, context);
+        StartupManifestLoader startup = new StartupManifestLoader(config.manifests(), config.host(), units, context);
         operations = new RolloutCoordinator(units, startup, this::leaveRegistry);
-        histories = new Histories(config.data().resolve("history"));
+        histories = new ReleaseHistoryStore(config.data().resolve("history"));
         recorder = new HistoryRecorder(units, operations, histories);
         reporter = new UnitReporter(units, config.manifests(), workers, histories::lastDeployer);
         publisher = client == null || registrations == null ? null : publisher(config, client, registrations);

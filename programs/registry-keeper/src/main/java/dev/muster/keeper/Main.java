@@ -2,7 +2,7 @@
 package dev.muster.keeper;
 
 import dev.muster.config.FileProblem;
-import dev.muster.config.Values;
+import dev.muster.config.ValueParsers;
 import dev.muster.host.rights.UserIds;
 import dev.muster.keeper.convert.Conversion;
 import java.io.FileDescriptor;
@@ -141,7 +141,7 @@ public final class Main {
             LOG.warn(
                     "the keeper exits; any running units continue, but stay listed for only about {} (--lease)"
                             + " unless a keeper starts again",
-                    Values.text(config.lease()));
+                    ValueParsers.text(config.lease()));
         }
         try {
             Files.deleteIfExists(config.data().resolve(Daemon.PID_FILE));

@@ -3,14 +3,14 @@ package dev.muster.keeper;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
-import dev.muster.config.Values;
+import dev.muster.config.ValueParsers;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Manifest.Address;
 import dev.muster.keeper.manifest.Manifest.Listing;
 import dev.muster.keeper.manifest.Manifest.Probe;
 import dev.muster.keeper.manifest.Manifest.Route;
 import dev.muster.keeper.manifest.Manifest.Target;
-import dev.muster.keeper.manifest.Overlap;
+import dev.muster.keeper.manifest.OverlapCheck;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -38,19 +38,19 @@ final class ManifestView {
                 listing.map(ManifestView::endpoints).orElse(""),
                 manifest.ready().map(ManifestView::probe).orElse(""),
                 manifest.alive().map(ManifestView::probe).orElse(""),
-                Values.text(manifest.start()),
-                Values.text(manifest.drain()),
-                Values.text(manifest.grace()));
+                ValueParsers.text(manifest.start()),
+                ValueParsers.text(manifest.drain()),
+                ValueParsers.text(manifest.grace()));
     }
 
     /** Says how the keeper replaces the process of a unit. */
     static String replacement(Manifest manifest) {
-        return Overlap.obstacle(manifest)
+        return OverlapCheck.obstacle(manifest)
                         .map(obstacle -> "stops the process first, because " + obstacle)
                         .orElse("overlaps with the old process")
                 + (manifest.replacesEarly()
                         ? "; it also begins when the heap of a JVM is nearly full"
-                                + (Overlap.obstacle(manifest).isPresent() ? " and can grow" : "")
+                                + (OverlapCheck.obstacle(manifest).isPresent() ? " and can grow" : "")
                         : "")
                 + (manifest.memoryLimit().isPresent() ? "; it also begins when the unit stays above memory.limit" : "");
     }
@@ -62,7 +62,7 @@ final class ManifestView {
     }
 
     private static String probe(Probe probe) {
-        return kind(probe.target()) + " " + text(probe.target()) + " every " + Values.text(probe.every());
+        return kind(probe.target()) + " " + text(probe.target()) + " every " + ValueParsers.text(probe.every());
     }
 
     static JsonObject json(Manifest manifest) {
@@ -108,7 +108,7 @@ final class ManifestView {
         memory.addProperty("restarts", manifest.memory().restarts());
         memory.addProperty("early", manifest.replacesEarly());
         json.add("memory", memory);
-        json.addProperty("overlap", Overlap.obstacle(manifest).isEmpty());
+        json.addProperty("overlap", OverlapCheck.obstacle(manifest).isEmpty());
         JsonObject routes = new JsonObject();
         manifest.routes().forEach(route -> routes.add(route.name(), json(route)));
         json.add("routes", routes);

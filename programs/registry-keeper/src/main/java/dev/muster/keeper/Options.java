@@ -3,7 +3,7 @@ package dev.muster.keeper;
 
 import dev.muster.config.SecretFile;
 import dev.muster.config.TokenFile;
-import dev.muster.config.Values;
+import dev.muster.config.ValueParsers;
 import dev.muster.config.node.Endpoints;
 import dev.muster.host.rights.UserIds;
 import dev.muster.keeper.manifest.NameRules;
@@ -87,7 +87,7 @@ final class Options {
                         Options::endpoints),
                 options.get("host", hostName(), NameRules::name),
                 options.get("namespace", "default", Function.identity()),
-                options.get("lease", "10s", Values.duration(Duration.ofSeconds(1), Duration.ofHours(1))),
+                options.get("lease", "10s", ValueParsers.duration(Duration.ofSeconds(1), Duration.ofHours(1))),
                 ports[0],
                 ports[1],
                 options.get("token-file", "", file -> TokenFile.find(file, environment, warnings)),

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper;
 
-import static dev.muster.keeper.control.Tasks.waitFor;
+import static dev.muster.keeper.control.TaskWaiter.waitFor;
 
 import dev.muster.config.FileProblem;
 import dev.muster.config.TokenFile;
 import dev.muster.config.VariableParser;
 import dev.muster.config.node.Settings;
-import dev.muster.host.control.Busy;
-import dev.muster.host.control.Outcome;
+import dev.muster.host.control.BusyAnswer;
+import dev.muster.host.control.ControlAnswer;
 import dev.muster.host.control.RefusalException;
 import dev.muster.host.control.Request;
 import dev.muster.host.control.Request.RolloutOptions;
@@ -25,15 +25,15 @@ import dev.muster.keeper.manifest.ManifestAdvice;
 import dev.muster.keeper.manifest.Manifests;
 import dev.muster.keeper.manifest.RegistryRules;
 import dev.muster.keeper.process.Account;
-import dev.muster.keeper.rollout.ActualPorts;
 import dev.muster.keeper.rollout.HostUnits;
+import dev.muster.keeper.rollout.ListeningPortCheck;
 import dev.muster.keeper.rollout.Plan;
 import dev.muster.keeper.rollout.PlannedChange;
 import dev.muster.keeper.rollout.Rollout;
 import dev.muster.keeper.rollout.RolloutCoordinator;
 import dev.muster.keeper.rollout.Shutdown;
 import dev.muster.keeper.rollout.Target;
-import dev.muster.keeper.rollout.UnreadyPorts;
+import dev.muster.keeper.rollout.UnreadyPortSampler;
 import dev.muster.keeper.unit.Unit;
 import dev.muster.keeper.unit.context.KeeperContext;
 import dev.muster.keeper.unit.probing.ProbeReport;
@@ -58,20 +58,20 @@ final class RolloutCommands {
     private final HostUnits units;
     private final RolloutCoordinator operations;
     private final KeeperContext context;
-    private final UnreadyPorts unreadyPorts;
+    private final UnreadyPortSampler unreadyPorts;
 
     RolloutCommands(KeeperConfig config, HostUnits units, RolloutCoordinator operations, KeeperContext context) {
         this.config = config;
         this.units = units;
         this.operations = operations;
         this.context = context;
-        this.unreadyPorts = new UnreadyPorts(context.clock());
+        this.unreadyPorts = new UnreadyPortSampler(context.clock());
     }
 
     // ---- These methods run on a thread of the control socket, because they read files.
 
     RolloutAnswer apply(Request.Apply request) {
-        Optional<Busy> busy = onLoop(() -> busy(request.options()));
+        Optional<BusyAnswer> busy = onLoop(() -> busy(request.options()));
         if (busy.isPresent()) {
             return new RolloutAnswer(busy.get());
         }
@@ -121,14 +121,14 @@ final class RolloutCommands {
         if (progress.state() != RolloutState.DONE) {
             return progress.withListening(onLoop(() -> rollout.get()
                             .flatMap(each -> each.changing().stream())
-                            .flatMap(unit -> ActualPorts.ofUnready(unit).stream())
+                            .flatMap(unit -> ListeningPortCheck.ofUnready(unit).stream())
                             .findAny())
                     .map(unreadyPorts::describe)
                     .orElse(""));
         }
-        List<ActualPorts> deployed = onLoop(() -> rollout.get()
+        List<ListeningPortCheck> deployed = onLoop(() -> rollout.get()
                 .flatMap(each -> each.deployedUnits().stream())
-                .flatMap(name -> units.find(name).flatMap(ActualPorts::ofReady).stream())
+                .flatMap(name -> units.find(name).flatMap(ListeningPortCheck::ofReady).stream())
                 .toList());
         return progress.plusWarnings(
                         onLoop(() -> new RunningPrograms(units.all())).loopbackWarnings())
@@ -151,7 +151,7 @@ final class RolloutCommands {
 
     RolloutAnswer replace(Request.Replace request) {
         String name = request.unit();
-        Optional<Busy> busy = onLoop(() -> busy(request.options()));
+        Optional<BusyAnswer> busy = onLoop(() -> busy(request.options()));
         if (busy.isPresent()) {
             return new RolloutAnswer(busy.get());
         }
@@ -246,7 +246,7 @@ final class RolloutCommands {
                     problems.stream().flatMap(String::lines).distinct().toList());
         }
         return onLoop(() -> {
-            Optional<Busy> busy = busy(options);
+            Optional<BusyAnswer> busy = busy(options);
             if (busy.isPresent()) {
                 return busy.get();
             }
@@ -300,7 +300,7 @@ final class RolloutCommands {
      * Returns the answer that tells the client to retry, if a change is running. With the force option, also forces
      * that change.
      */
-    Optional<Busy> busy(RolloutOptions options) {
+    Optional<BusyAnswer> busy(RolloutOptions options) {
         operations.checkMayStart();
         if (!operations.isBusy()) {
             return Optional.empty();
@@ -310,7 +310,7 @@ final class RolloutCommands {
             operations.force();
         }
         boolean isStalled = !forces && units.all().stream().anyMatch(Rollout::isStalled);
-        return Optional.of(new Busy(isStalled ? RolloutState.STALLED : RolloutState.RUNNING, Optional.empty()));
+        return Optional.of(new BusyAnswer(isStalled ? RolloutState.STALLED : RolloutState.RUNNING, Optional.empty()));
     }
 
     /**
@@ -339,10 +339,10 @@ final class RolloutCommands {
                 "");
     }
 
-    Outcome cancel() {
+    ControlAnswer cancel() {
         boolean wasBusy = operations.isBusy();
         operations.cancel();
-        return new Outcome(
+        return new ControlAnswer(
                 wasBusy
                         ? "the running command changes no further unit; the present one returns to "
                                 + "its former manifest, unless its new process has taken over"

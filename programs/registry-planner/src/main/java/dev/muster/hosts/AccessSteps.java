@@ -6,7 +6,7 @@ import dev.muster.hosts.request.HostChange;
 import dev.muster.hosts.request.HostQuery;
 import dev.muster.hosts.request.HostRequest;
 import dev.muster.hosts.request.OperatorRequest;
-import dev.muster.planner.Topic;
+import dev.muster.planner.AnswerTopic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -31,7 +31,7 @@ record AccessSteps(StepContext context) {
      * message that begins with {@code consequence}.
      */
     void change(String host, String command, List<String> names, String consequence) {
-        run(host, tour(host, command, names), context.terminal()::printError, Failure.incomplete(consequence));
+        run(host, tour(host, command, names), context.terminal()::printError, CommandFailure.incomplete(consequence));
     }
 
     private OperatorRequest tour(String host, String command, List<String> names) {
@@ -40,8 +40,8 @@ record AccessSteps(StepContext context) {
     }
 
     void admitKeepers(String host) {
-        Failure failure = new Failure(
-                Failure.INCOMPLETE,
+        CommandFailure failure = new CommandFailure(
+                CommandFailure.INCOMPLETE,
                 "all nodes serve, but the keepers have no access to the registry yet; run this command again");
         run(
                 host,
@@ -51,7 +51,7 @@ record AccessSteps(StepContext context) {
     }
 
     void changeMembers(String host, List<String> words) {
-        Failure failure = Failure.incomplete("the change of the members is not confirmed");
+        CommandFailure failure = CommandFailure.incomplete("the change of the members is not confirmed");
         run(
                 host,
                 new OperatorRequest.ChangeMembers(context.cluster().operatorFor(host), words),
@@ -71,9 +71,10 @@ record AccessSteps(StepContext context) {
                 .forEach((target, answer) -> {
                     if (answer.output().size() > MAX_TOKENS_PER_HOST
                             || !answer.output().stream().allMatch(TOKEN.asMatchPredicate())) {
-                        throw Failure.incomplete(target + " has invalid files in " + HostFile.EXPOSED_TOKENS.path()
-                                + " (expected: at most " + MAX_TOKENS_PER_HOST
-                                + ", each with one token), so no token is revoked");
+                        throw CommandFailure.incomplete(
+                                target + " has invalid files in " + HostFile.EXPOSED_TOKENS.path()
+                                        + " (expected: at most " + MAX_TOKENS_PER_HOST
+                                        + ", each with one token), so no token is revoked");
                     }
                     tokens.addAll(answer.output());
                 });
@@ -86,7 +87,7 @@ record AccessSteps(StepContext context) {
                     host,
                     request,
                     context.terminal()::printError,
-                    Failure.incomplete("tokens that services could read are still valid"));
+                    CommandFailure.incomplete("tokens that services could read are still valid"));
         }
         context.hosts().everywhere(targets, new HostChange.ForgetExposedTokens());
     }
@@ -96,11 +97,11 @@ record AccessSteps(StepContext context) {
      * services.
      */
     void askAfterRestore(List<String> targets) {
-        context.ask(Topic.ACCESS, targets.subList(0, 1), tour(targets.get(0), "list-access", List.of()));
-        context.ask(Topic.KEYSPACES, targets, new HostQuery.ListKeyspaces());
+        context.ask(AnswerTopic.ACCESS, targets.subList(0, 1), tour(targets.get(0), "list-access", List.of()));
+        context.ask(AnswerTopic.KEYSPACES, targets, new HostQuery.ListKeyspaces());
     }
 
-    private void run(String host, HostRequest request, Consumer<String> output, Failure failure) {
+    private void run(String host, HostRequest request, Consumer<String> output, CommandFailure failure) {
         if (context.hosts().follow(host, request, output, context.terminal()::printError) != 0) {
             throw failure;
         }

@@ -58,7 +58,7 @@ final class ArgumentParser {
      * Returns the arguments; empty if they ask for help.
      *
      * @param printUsage runs before the refusal of an unknown command or option
-     * @throws Failure if they are wrong
+     * @throws CommandFailure if they are wrong
      */
     static Optional<Arguments> parse(List<String> arguments, Runnable printUsage) {
         return new ArgumentParser(arguments, printUsage).parse();
@@ -81,7 +81,7 @@ final class ArgumentParser {
         }
         if (!COMMANDS.contains(command)) {
             printUsage.run();
-            throw Failure.refused((command.isEmpty() ? "no command" : command) + ": unknown command");
+            throw CommandFailure.refused((command.isEmpty() ? "no command" : command) + ": unknown command");
         }
         checkOptions();
         checkHosts();
@@ -106,7 +106,7 @@ final class ArgumentParser {
                 .findAny();
         if (option.isEmpty()) {
             printUsage.run();
-            throw Failure.refused(word + ": unknown option, or no name of a host");
+            throw CommandFailure.refused(word + ": unknown option, or no name of a host");
         }
         List<String> values = values(option.get(), word);
         options.computeIfAbsent(option.get(), absent -> new ArrayList<>()).addAll(values);
@@ -178,7 +178,7 @@ final class ArgumentParser {
         try {
             var unused = WebhookUrl.read(Path.of(name));
         } catch (IOException e) {
-            throw Failure.refused("--notify: " + e.getMessage());
+            throw CommandFailure.refused("--notify: " + e.getMessage());
         }
         return List.of(name);
     }
@@ -258,7 +258,7 @@ final class ArgumentParser {
 
     private static void require(boolean condition, String refusal) {
         if (!condition) {
-            throw Failure.refused(refusal);
+            throw CommandFailure.refused(refusal);
         }
     }
 }

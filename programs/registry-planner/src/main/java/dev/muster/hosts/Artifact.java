@@ -31,12 +31,12 @@ record Artifact(FileTree files, List<String> facts, String label) {
         Path manifest = Path.of(manifestName);
         Path program = Path.of(programName);
         if (!Files.isRegularFile(manifest) || !Files.isReadable(manifest) || !manifestName.endsWith(SUFFIX)) {
-            throw Failure.refused(manifestName
+            throw CommandFailure.refused(manifestName
                     + " (expected: a manifest NAME.yaml that this user can read); \"muster keeper init\" prints one");
         }
         boolean isDirectory = Files.isDirectory(program);
         if (programName.isEmpty() || !(isDirectory || Files.isRegularFile(program)) || !Files.isReadable(program)) {
-            throw Failure.refused(programName + " (expected: a file or a directory that this user can read)");
+            throw CommandFailure.refused(programName + " (expected: a file or a directory that this user can read)");
         }
         if (isDirectory) {
             checkContent(programName, tls, terminal);
@@ -56,21 +56,21 @@ record Artifact(FileTree files, List<String> facts, String label) {
                             "size " + files.kibibytes()),
                     ReleaseLabel.of(program, System.getenv()));
         } catch (FileTree.SpecialFileException e) {
-            throw Failure.refused(e.getFile() + " (expected: only files, directories and links)");
+            throw CommandFailure.refused(e.getFile() + " (expected: only files, directories and links)");
         } catch (IOException e) {
-            throw Failure.refused(programName + " (expected: files that this user can read): " + e.getMessage());
+            throw CommandFailure.refused(programName + " (expected: files that this user can read): " + e.getMessage());
         }
     }
 
     /** Reads a manifest in any encoding that the keeper accepts. */
     static String textOf(Path manifest) throws IOException {
         if (Files.size(manifest) > MAX_MANIFEST_BYTES) {
-            throw Failure.refused(manifest + ": too large (expected: at most " + MAX_MANIFEST_BYTES + " bytes)");
+            throw CommandFailure.refused(manifest + ": too large (expected: at most " + MAX_MANIFEST_BYTES + " bytes)");
         }
         try {
             return TextFile.read(manifest);
         } catch (UnreadableFileException e) {
-            throw Failure.refused(manifest + ":" + e.line() + ": " + e.getMessage());
+            throw CommandFailure.refused(manifest + ":" + e.line() + ": " + e.getMessage());
         }
     }
 
@@ -81,7 +81,7 @@ record Artifact(FileTree files, List<String> facts, String label) {
     private static void checkContent(String name, TlsDirectory tls, Terminal terminal) throws IOException {
         Path directory = Path.of(name).toRealPath();
         if (Files.exists(tls.path()) && tls.path().startsWith(directory)) {
-            throw Failure.refused(name + " contains " + tls.path()
+            throw CommandFailure.refused(name + " contains " + tls.path()
                     + ", whose keys would reach the service (expected: a directory with only the program)");
         }
         Stream.of(".git", ".env")

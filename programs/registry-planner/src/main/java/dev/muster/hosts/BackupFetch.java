@@ -20,7 +20,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** {@code hosts.sh backup}: copies the newest regular backup of some hosts to this machine. It needs no running node. */
-record BackupFetch(Hosts hosts, Terminal terminal, Distribution distribution) {
+record BackupFetch(HostCaller hosts, Terminal terminal, Distribution distribution) {
     /**
      * Matches a host's answer about its newest backup: the file name, which contains the time of the backup, and the
      * size in bytes.
@@ -38,9 +38,9 @@ record BackupFetch(Hosts hosts, Terminal terminal, Distribution distribution) {
         if (!Files.isDirectory(directory)
                 || !Files.isWritable(directory)
                 || (Files.exists(place) && !Files.isDirectory(place) && !Files.isRegularFile(place))) {
-            throw Failure.refused(place + " (expected: a regular file or a directory that this user can write)");
+            throw CommandFailure.refused(place + " (expected: a regular file or a directory that this user can write)");
         }
-        Answers answers = hosts.together(targets, new HostQuery.FindBackup());
+        HostAnswers answers = hosts.together(targets, new HostQuery.FindBackup());
         answers.problems("its backups are unknown").forEach(terminal::say);
         List<Offer> offers = targets.stream()
                 .filter(host -> !answers.of(host).hasFailed())
@@ -61,13 +61,13 @@ record BackupFetch(Hosts hosts, Terminal terminal, Distribution distribution) {
                 if (!isNewest) {
                     terminal.say("a host that has failed may have a newer backup");
                 }
-                return isNewest ? 0 : Failure.INCOMPLETE;
+                return isNewest ? 0 : CommandFailure.INCOMPLETE;
             }
             terminal.say(offer.host() + ": " + offer.name() + " is not copied: " + problem.get());
             isNewest = false;
         }
-        throw new Failure(
-                Failure.FAILED,
+        throw new CommandFailure(
+                CommandFailure.FAILED,
                 "found no usable backup on " + String.join(" ", targets)
                         + " (expected: the hosts that \"hosts.sh setup\" names for backups)");
     }

@@ -40,7 +40,7 @@ record CertificateSteps(StepContext context) {
                 .start()
                 .waitFor();
         if (code != 0) {
-            throw Failure.reported(code);
+            throw CommandFailure.reported(code);
         }
     }
 

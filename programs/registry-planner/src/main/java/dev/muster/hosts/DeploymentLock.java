@@ -16,15 +16,15 @@ record DeploymentLock(StepContext context, String service, String host) {
         if (!answer.hasFailed()) {
             return new DeploymentLock(context, service, host);
         }
-        if (answer.code() == Failure.LOCKED) {
-            throw new Failure(
-                    Failure.LOCKED,
+        if (answer.code() == CommandFailure.LOCKED) {
+            throw new CommandFailure(
+                    CommandFailure.LOCKED,
                     "another command is deploying " + service + ": " + answer.errorText()
                             + ". Run this command again after its end");
         }
-        if (answer.code() == Failure.UNAVAILABLE) {
-            throw new Failure(
-                    Failure.UNAVAILABLE,
+        if (answer.code() == CommandFailure.UNAVAILABLE) {
+            throw new CommandFailure(
+                    CommandFailure.UNAVAILABLE,
                     host + " reaches no serving node for the lock " + name
                             + ", so nothing was changed. Repair the registry;"
                             + " in an emergency, run \"muster keeper rollback " + service
@@ -40,8 +40,8 @@ record DeploymentLock(StepContext context, String service, String host) {
         Answer answer = context.hosts().ask(host, new HostQuery.CheckLock());
         if (answer.hasFailed()) {
             context.terminal().printError(host + ": " + answer.errorText());
-            throw new Failure(
-                    Failure.INCOMPLETE,
+            throw new CommandFailure(
+                    CommandFailure.INCOMPLETE,
                     "the lock of " + service
                             + " is lost, because its host or the registry does not answer. No further host is changed,"
                             + " so the hosts may have different releases. When the cause is removed, run this command again;"

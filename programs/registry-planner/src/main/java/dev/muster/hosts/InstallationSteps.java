@@ -16,7 +16,7 @@ record InstallationSteps(StepContext context, boolean createsCaches) {
     void install(List<String> targets, List<String> needy, boolean forOneUser) throws IOException {
         Call.Input files =
                 needy.isEmpty() ? Call.Input.NONE : context.distribution().files(context.tls())::writeArchive;
-        Answers answers = context.hosts()
+        HostAnswers answers = context.hosts()
                 .together(
                         targets,
                         host -> new Call(
@@ -41,7 +41,7 @@ record InstallationSteps(StepContext context, boolean createsCaches) {
         context.terminal()
                 .say("creating the AOT cache for faster starts on " + String.join(" ", lacking)
                         + "; this takes about a minute");
-        Answers answers = context.hosts().together(lacking, new HostChange.CreateAotCache());
+        HostAnswers answers = context.hosts().together(lacking, new HostChange.CreateAotCache());
         for (String host : answers.failed()) {
             String reason = answers.of(host).errorText();
             context.terminal()

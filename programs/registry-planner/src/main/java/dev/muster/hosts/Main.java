@@ -34,7 +34,8 @@ public final class Main {
     public static void main(String[] words) {
         Terminal terminal = new Terminal(utf8(FileDescriptor.out), utf8(FileDescriptor.err));
         Main main = new Main(terminal, new Distribution(Path.of(words[0])), Path.of(words[1]), words[2]);
-        int code = Session.exitCode(terminal, () -> main.run(List.of(words).subList(3, words.length)));
+        int code = CommandConnections.exitCode(
+                terminal, () -> main.run(List.of(words).subList(3, words.length)));
         main.hasEnded = true;
         // After a signal, the JVM exits with the code for that signal.
         if (!terminal.isInterrupted()) {
@@ -54,8 +55,8 @@ public final class Main {
             return 0;
         }
         boolean createsCaches = createsCaches();
-        Session session =
-                new Session(distribution, scripts, locale, arguments.get().prerequisites(), terminal);
+        CommandConnections session = new CommandConnections(
+                distribution, scripts, locale, arguments.get().prerequisites(), terminal);
         // The hook also runs after SIGINT and SIGTERM.
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             if (!hasEnded) {
@@ -63,16 +64,16 @@ public final class Main {
             }
             session.close();
         }));
-        Hosts hosts = session.hosts();
-        Session.Work planned = () -> {
-            new Execution(arguments.get(), terminal, distribution, hosts, createsCaches).run();
+        HostCaller hosts = session.hosts();
+        CommandConnections.Work planned = () -> {
+            new PlanRunner(arguments.get(), terminal, distribution, hosts, createsCaches).run();
             return 0;
         };
-        SimpleCommands simple = new SimpleCommands(arguments.get(), terminal, hosts);
+        UnplannedCommands simple = new UnplannedCommands(arguments.get(), terminal, hosts);
         switch (arguments.get().command()) {
             case "status" -> {
-                SimpleCommands.NodeStatus nodes = simple.status();
-                int services = nodes.hasInventory() ? Session.exitCode(terminal, planned) : 0;
+                UnplannedCommands.NodeStatus nodes = simple.status();
+                int services = nodes.hasInventory() ? CommandConnections.exitCode(terminal, planned) : 0;
                 int problems = nodes.host().map(simple::problems).orElse(0);
                 return nodes.code() != 0 ? nodes.code() : services != 0 ? services : problems;
             }
@@ -96,7 +97,7 @@ public final class Main {
     private static boolean createsCaches() {
         String value = Objects.requireNonNullElse(System.getenv("MUSTER_AOT_CACHE"), "");
         if (!value.matches("on|off|")) {
-            throw Failure.refused("MUSTER_AOT_CACHE: " + value + " (expected: on or off)");
+            throw CommandFailure.refused("MUSTER_AOT_CACHE: " + value + " (expected: on or off)");
         }
         return !value.equals("off");
     }

@@ -21,7 +21,7 @@ final class NetworkSteps {
     /** Opens the client and Raft ports of nodes that do not run, until the end of {@link #testPorts}. */
     void listen(List<String> targets) {
         listeners = targets;
-        Answers answers = context.hosts().together(targets, host -> Call.of(new HostQuery.Listen(nodePorts(host))));
+        HostAnswers answers = context.hosts().together(targets, host -> Call.of(new HostQuery.Listen(nodePorts(host))));
         context.terminal().refuse(answers.problems("its ports cannot be tested"));
     }
 
@@ -52,7 +52,7 @@ final class NetworkSteps {
     }
 
     private List<String> unreached(List<String> sources, List<String> endpoints, String advice) {
-        Answers answers = reach(sources, endpoints);
+        HostAnswers answers = reach(sources, endpoints);
         List<String> problems = new ArrayList<>(answers.problems("its connections cannot be tested"));
         for (String host : sources) {
             answers.of(host)
@@ -71,7 +71,7 @@ final class NetworkSteps {
         List<String> endpoints = targets.stream()
                 .map(host -> cluster.seatOf(host).httpEndpoint())
                 .toList();
-        Answers answers = reach(cluster.hosts(), endpoints);
+        HostAnswers answers = reach(cluster.hosts(), endpoints);
         for (String endpoint : endpoints) {
             String sources = cluster.hosts().stream()
                     .filter(host ->
@@ -87,7 +87,7 @@ final class NetworkSteps {
     }
 
     /** Each source prints "ENDPOINT REASON" for each endpoint that it cannot reach. */
-    private Answers reach(List<String> sources, List<String> endpoints) {
+    private HostAnswers reach(List<String> sources, List<String> endpoints) {
         return context.hosts().together(sources, new HostQuery.Reach(endpoints));
     }
 }

@@ -8,7 +8,7 @@ import dev.muster.hosts.request.HostRequest;
 import dev.muster.hosts.request.OperatorRequest;
 import dev.muster.hosts.ssh.Answer;
 import dev.muster.hosts.ssh.Call;
-import dev.muster.planner.Topic;
+import dev.muster.planner.AnswerTopic;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +22,7 @@ final class NodeSteps {
     private static final long MIN_OBSERVATION_SECONDS = 20;
 
     private final StepContext context;
-    private final Hosts hosts;
+    private final HostCaller hosts;
     private final PlannedCluster cluster;
     private final Terminal terminal;
     private boolean hasStartedAnything;
@@ -47,7 +47,7 @@ final class NodeSteps {
         hosts.report(restart(targets, false));
     }
 
-    private Answers restart(List<String> targets, boolean sparesListening) {
+    private HostAnswers restart(List<String> targets, boolean sparesListening) {
         return hosts.everywhere(
                 targets, host -> Call.of(new HostChange.Restart(cluster.planOf(host), sparesListening)));
     }
@@ -64,16 +64,16 @@ final class NodeSteps {
     void restartIdle(List<String> targets) {
         restart(targets, true).byHost().forEach((host, answer) -> {
             if (answer.output().contains(NodeControl.SPARED)) {
-                context.planning().answered(Topic.SPARED, host, List.of("listening"));
+                context.planning().answered(AnswerTopic.SPARED, host, List.of("listening"));
             } else {
-                hosts.report(new Answers(Map.of(host, answer)));
+                hosts.report(new HostAnswers(Map.of(host, answer)));
             }
         });
     }
 
     /** Stops the node of a host that has left. The cluster is complete without this step, so its failure is only reported. */
     void stop(String host) {
-        Answers answers = hosts.together(List.of(host), new HostChange.Stop());
+        HostAnswers answers = hosts.together(List.of(host), new HostChange.Stop());
         if (answers.failed().isEmpty()) {
             hosts.report(answers);
             terminal.say("the node on " + host + " is stopped; its data stays");
@@ -95,8 +95,8 @@ final class NodeSteps {
     /** Asks one host after the other which nodes serve, until one names any. */
     void askOrder(List<String> targets) {
         for (String host : targets) {
-            Answers answers = hosts.together(List.of(host), new HostQuery.ListServing(cluster.endpoints()));
-            context.record(Topic.ORDER, answers);
+            HostAnswers answers = hosts.together(List.of(host), new HostQuery.ListServing(cluster.endpoints()));
+            context.record(AnswerTopic.ORDER, answers);
             if (!answers.report().isEmpty()) {
                 return;
             }
@@ -119,8 +119,8 @@ final class NodeSteps {
                 terminal.say(host + ":");
                 answer.output().forEach(terminal::printError);
             });
-            throw new Failure(
-                    Failure.INCOMPLETE,
+            throw new CommandFailure(
+                    CommandFailure.INCOMPLETE,
                     "the cluster is not healthy; its nodes keep trying. When the cause is removed, run this command again");
         }
     }
@@ -128,8 +128,8 @@ final class NodeSteps {
     /** Waits until one of the targets sees a majority that serves without the node of this host. */
     void requireMajority(List<String> targets, String host, String node) {
         if (!observe(targets, "spare", "--node", node)) {
-            throw new Failure(
-                    Failure.INCOMPLETE,
+            throw new CommandFailure(
+                    CommandFailure.INCOMPLETE,
                     host
                             + " is not restarted, because the other nodes are no majority that serves. When they serve, and the members are"
                             + " those in \"peers\", run this command again. To restart all nodes at the same time, which interrupts"

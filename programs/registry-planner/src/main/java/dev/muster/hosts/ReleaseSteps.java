@@ -7,7 +7,7 @@ import dev.muster.hosts.request.HostQuery;
 import dev.muster.hosts.request.ServiceChange;
 import dev.muster.hosts.ssh.Answer;
 import dev.muster.hosts.ssh.Call;
-import dev.muster.planner.Topic;
+import dev.muster.planner.AnswerTopic;
 import dev.muster.planner.step.Admission;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 /** The steps of the commands for one service. The first steps of a plan name the service for the later ones. For one thread. */
 final class ReleaseSteps {
     private final StepContext context;
-    private final Hosts hosts;
+    private final HostCaller hosts;
     private final Optional<Artifact> artifact;
 
     private String service = "";
@@ -56,12 +56,12 @@ final class ReleaseSteps {
      * Asks the targets for the state of the service. {@code release} and {@code checksum} identify the files that are
      * to be deployed, and are empty if there are none.
      */
-    void survey(Topic topic, List<String> targets, String release, String checksum) {
+    void survey(AnswerTopic topic, List<String> targets, String release, String checksum) {
         context.ask(topic, targets, new HostQuery.SurveyService(service, user, release, checksum));
     }
 
     void checkRollback(List<String> targets, String release) {
-        context.ask(Topic.CHECK, targets, new HostQuery.CheckRollback(service, release));
+        context.ask(AnswerTopic.CHECK, targets, new HostQuery.CheckRollback(service, release));
     }
 
     // ---- preparation ------------------------------------------------------------------------------------------------
@@ -94,10 +94,10 @@ final class ReleaseSteps {
         OperatorCommand result = OperatorCommand.run(context, endpoints, words);
         result.problem()
                 .ifPresentOrElse(
-                        problem -> context.planning().failed(Topic.DISMISSAL, host, List.of(problem)),
+                        problem -> context.planning().failed(AnswerTopic.DISMISSAL, host, List.of(problem)),
                         () -> context.planning()
                                 .answered(
-                                        Topic.DISMISSAL,
+                                        AnswerTopic.DISMISSAL,
                                         host,
                                         List.of(result.output().isEmpty() ? "complete" : "runs " + result.output())));
     }
@@ -147,9 +147,9 @@ final class ReleaseSteps {
     /** Validates the manifest on each target, and prints the warnings. */
     void checkManifest(List<String> targets) {
         requireLock();
-        Answers answers = hosts.together(targets, new HostQuery.CheckManifest(service, manifest));
+        HostAnswers answers = hosts.together(targets, new HostQuery.CheckManifest(service, manifest));
         boolean isInvalid =
-                answers.failed().stream().allMatch(host -> answers.of(host).code() == Failure.REFUSED);
+                answers.failed().stream().allMatch(host -> answers.of(host).code() == CommandFailure.REFUSED);
         context.terminal()
                 .refuse(answers.problems(
                         service + ": its manifest " + (isInvalid ? "is invalid" : "cannot be checked")));
@@ -171,9 +171,9 @@ final class ReleaseSteps {
     }
 
     /** Calls all targets, and refuses the command if the call fails on one. */
-    private Answers beforeChanges(List<String> targets, String problem, Call call) {
+    private HostAnswers beforeChanges(List<String> targets, String problem, Call call) {
         requireLock();
-        Answers answers = hosts.together(targets, host -> call);
+        HostAnswers answers = hosts.together(targets, host -> call);
         context.terminal().refuse(answers.problems(service + ": " + problem));
         return answers;
     }
@@ -193,7 +193,7 @@ final class ReleaseSteps {
                 secrets.isPresent(),
                 operator().withLabel(label));
         change(
-                Topic.SWITCH,
+                AnswerTopic.SWITCH,
                 host,
                 new Call(request, secrets.map(Secrets::asInput).orElse(Call.Input.NONE)));
     }
@@ -202,27 +202,30 @@ final class ReleaseSteps {
         Optional<String> problem =
                 settings().verification().orElseThrow().problem(context, service, manifest, host, release);
         problem.ifPresent(reason -> context.terminal().say("the verification of " + host + " has failed: " + reason));
-        record(Topic.VERIFY, host, problem.isEmpty());
+        record(AnswerTopic.VERIFY, host, problem.isEmpty());
     }
 
     void rollBack(String host, String release, String former) {
-        change(Topic.SWITCH, host, Call.of(new ServiceChange.RollBack(service, release, former, operator())));
+        change(AnswerTopic.SWITCH, host, Call.of(new ServiceChange.RollBack(service, release, former, operator())));
     }
 
     void takeBack(String host, String former) {
         change(
-                Topic.RETURN,
+                AnswerTopic.RETURN,
                 host,
                 Call.of(new ServiceChange.ReturnTo(
                         service, former, settings().secrets().isPresent(), operator())));
     }
 
     void restart(String host) {
-        change(Topic.SWITCH, host, Call.of(new ServiceChange.RestartService(service, operator())));
+        change(AnswerTopic.SWITCH, host, Call.of(new ServiceChange.RestartService(service, operator())));
     }
 
     void remove(String host, boolean deletesData) {
-        change(Topic.SWITCH, host, Call.of(new ServiceChange.RemoveService(service, user, deletesData, operator())));
+        change(
+                AnswerTopic.SWITCH,
+                host,
+                Call.of(new ServiceChange.RemoveService(service, user, deletesData, operator())));
     }
 
     private ServiceSettings settings() {
@@ -234,13 +237,13 @@ final class ReleaseSteps {
     }
 
     /** Shows the progress on one host, and records the outcome. */
-    private void change(Topic topic, String host, Call call) {
+    private void change(AnswerTopic topic, String host, Call call) {
         requireLock();
         Consumer<String> progress = line -> context.terminal().printError(host + ": " + line);
         record(topic, host, hosts.follow(host, call, progress, progress) == 0);
     }
 
-    private void record(Topic topic, String host, boolean hasSucceeded) {
+    private void record(AnswerTopic topic, String host, boolean hasSucceeded) {
         if (hasSucceeded) {
             context.planning().answered(topic, host, List.of("complete"));
         } else {
@@ -253,8 +256,8 @@ final class ReleaseSteps {
         requireLock();
         Answer answer = hosts.ask(host, new ServiceChange.FinishRelease(service, surplus, shared));
         if (answer.hasFailed()) {
-            throw new Failure(
-                    Failure.INCOMPLETE,
+            throw new CommandFailure(
+                    CommandFailure.INCOMPLETE,
                     host + ": cannot note the end of the command: " + answer.errorText() + ". Run this command again");
         }
     }

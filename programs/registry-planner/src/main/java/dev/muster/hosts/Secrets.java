@@ -41,10 +41,10 @@ final class Secrets {
             byte[] bytes = in.readNBytes(MAX_BYTES + 1);
             String text = bytes.length > MAX_BYTES ? "" : TextFile.decode(bytes);
             if (bytes.length > MAX_BYTES || text.getBytes(StandardCharsets.UTF_8).length > MAX_BYTES) {
-                throw Failure.refused(source + ": too large (expected: at most " + MAX_BYTES + " bytes)");
+                throw CommandFailure.refused(source + ": too large (expected: at most " + MAX_BYTES + " bytes)");
             }
             if (text.isBlank()) {
-                throw Failure.refused(
+                throw CommandFailure.refused(
                         source + ": empty (expected: lines of NAME=value; only a comment removes all secrets)");
             }
             VariableParser parsed = VariableParser.parse(text);
@@ -55,7 +55,7 @@ final class Secrets {
             }
             return new Secrets(text, VariableParser.digest(parsed.variables()));
         } catch (IOException e) {
-            throw Failure.refused(source + ": " + FileProblem.reason(e));
+            throw CommandFailure.refused(source + ": " + FileProblem.reason(e));
         }
     }
 

@@ -28,7 +28,7 @@ final class ServiceArguments {
         if (command instanceof ServiceCommand.Deploy deploy) {
             put(Option.KEYSPACE, deploy.keyspaces(), ArgumentParser.KEYSPACE, "the name of a keyspace");
             if (deploy.verify().filter(String::isBlank).isPresent()) {
-                throw Failure.refused("--verify: empty (expected: a command for the shell)");
+                throw CommandFailure.refused("--verify: empty (expected: a command for the shell)");
             }
             ServiceSettings settings = new ServiceSettings(
                     false,
@@ -54,7 +54,7 @@ final class ServiceArguments {
     private void put(Option option, List<String> values, String pattern, String expected) {
         for (String value : values) {
             if (!value.matches(pattern)) {
-                throw Failure.refused("--" + option.word() + ": " + value + " (expected: " + expected + ")");
+                throw CommandFailure.refused("--" + option.word() + ": " + value + " (expected: " + expected + ")");
             }
         }
         options.put(option, values);

@@ -24,7 +24,7 @@ public final class ServiceOperator implements AutoCloseable {
     private final Terminal terminal;
     private final List<String> plan = new ArrayList<>();
 
-    private volatile Optional<Session> session = Optional.empty();
+    private volatile Optional<CommandConnections> session = Optional.empty();
 
     /**
      * How a change has ended.
@@ -52,9 +52,9 @@ public final class ServiceOperator implements AutoCloseable {
 
     /** Runs a command with the certificates in the directory {@code tls}. */
     public Result change(ServiceCommand command, String tls, boolean isDryRun) {
-        int code = Session.exitCode(terminal, () -> {
+        int code = CommandConnections.exitCode(terminal, () -> {
             Arguments arguments = new ServiceArguments(target, tls, isDryRun).of(command, System.in, terminal);
-            new Execution(arguments, terminal, distribution, connect(), false).run();
+            new PlanRunner(arguments, terminal, distribution, connect(), false).run();
             return 0;
         });
         if (!terminal.outcomes().isEmpty()) {
@@ -73,20 +73,20 @@ public final class ServiceOperator implements AutoCloseable {
      * @param options those of {@code muster keeper logs}
      */
     public int logs(List<String> options, BiConsumer<String, String> lines) {
-        return Session.exitCode(terminal, () -> queries().logs(options, lines));
+        return CommandConnections.exitCode(terminal, () -> queries().logs(options, lines));
     }
 
     /** Passes on the releases of each host that answers, with its name. */
     public int history(BiConsumer<String, ReleaseList> releases) {
-        return Session.exitCode(terminal, () -> queries().history(releases));
+        return CommandConnections.exitCode(terminal, () -> queries().history(releases));
     }
 
     private ServiceQueries queries() throws IOException {
         return new ServiceQueries(target.hosts(), target.name(), connect(), terminal);
     }
 
-    private Hosts connect() throws IOException {
-        Session opened = new Session(
+    private HostCaller connect() throws IOException {
+        CommandConnections opened = new CommandConnections(
                 distribution,
                 distribution.directory().resolve("bin/hosts"),
                 locale,
@@ -111,6 +111,6 @@ public final class ServiceOperator implements AutoCloseable {
     @Override
     public void close() {
         terminal.mute();
-        session.ifPresent(Session::close);
+        session.ifPresent(CommandConnections::close);
     }
 }

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 
 /** Reads the logs and the history of a service on all its hosts at once. A host that fails does not hold up the others. */
-record ServiceQueries(List<String> targets, String service, Hosts hosts, Terminal terminal) {
+record ServiceQueries(List<String> targets, String service, HostCaller hosts, Terminal terminal) {
     /** Returns the exit code when all hosts have ended. */
     int logs(List<String> options, BiConsumer<String, String> lines) {
         List<CompletableFuture<Boolean>> calls =
@@ -38,7 +38,7 @@ record ServiceQueries(List<String> targets, String service, Hosts hosts, Termina
     }
 
     int history(BiConsumer<String, ReleaseList> releases) {
-        Answers answers = hosts.together(targets, new HostQuery.ListReleases(service));
+        HostAnswers answers = hosts.together(targets, new HostQuery.ListReleases(service));
         answers.problems("its releases are unknown").forEach(terminal::say);
         long answered = 0;
         for (String host : targets) {
@@ -66,6 +66,6 @@ record ServiceQueries(List<String> targets, String service, Hosts hosts, Termina
     }
 
     private int exitCode(long answered) {
-        return answered == targets.size() ? 0 : answered == 0 ? Failure.FAILED : Failure.INCOMPLETE;
+        return answered == targets.size() ? 0 : answered == 0 ? CommandFailure.FAILED : CommandFailure.INCOMPLETE;
     }
 }

@@ -41,23 +41,24 @@ public record ServiceTarget(String operand, List<String> chosen, List<String> sk
     /** Returns the hosts that the command calls, or refuses it. */
     List<String> hosts() throws IOException {
         if (operand.endsWith(".yml") || !name().matches("[a-z0-9][a-z0-9._-]*")) {
-            throw Failure.refused(operand
+            throw CommandFailure.refused(operand
                     + " (expected: the name of a service, of a-z, 0-9, '.', '_' and '-', or its manifest NAME.yaml)");
         }
         String source = chosen.isEmpty() ? manifest() + ": hosts: " : "--hosts: ";
         List<String> all = chosen.isEmpty() ? ofManifest() : chosen;
         List<String> names = all.stream().map(Arguments::nameOf).toList();
         if (all.size() > ArgumentParser.MAX_SERVICE_HOSTS) {
-            throw Failure.refused(
+            throw CommandFailure.refused(
                     source + all.size() + " hosts (expected: at most " + ArgumentParser.MAX_SERVICE_HOSTS + ")");
         }
         for (String host : all) {
             if (!isDestination(host) || Arguments.nameOf(host).isEmpty()) {
-                throw Failure.refused(source + "'" + host + "' (expected: destinations for ssh, such as "
+                throw CommandFailure.refused(source + "'" + host + "' (expected: destinations for ssh, such as "
                         + (chosen.isEmpty() ? "[delta, ops@epsilon])" : "delta,ops@epsilon)"));
             }
             if (Collections.frequency(names, Arguments.nameOf(host)) > 1) {
-                throw Failure.refused(source + Arguments.nameOf(host) + " is listed twice (expected: each host once)");
+                throw CommandFailure.refused(
+                        source + Arguments.nameOf(host) + " is listed twice (expected: each host once)");
             }
         }
         List<String> skippedNames = skipped.stream().map(Arguments::nameOf).toList();
@@ -65,7 +66,7 @@ public record ServiceTarget(String operand, List<String> chosen, List<String> sk
                 .filter(host -> !skippedNames.contains(Arguments.nameOf(host)))
                 .toList();
         if (!names.containsAll(skippedNames) || rest.isEmpty()) {
-            throw Failure.refused("--skip: " + String.join(",", skipped) + " (expected: some, but not all, of "
+            throw CommandFailure.refused("--skip: " + String.join(",", skipped) + " (expected: some, but not all, of "
                     + String.join(",", all) + ")");
         }
         return rest;
@@ -74,19 +75,19 @@ public record ServiceTarget(String operand, List<String> chosen, List<String> sk
     private List<String> ofManifest() throws IOException {
         Path file = Path.of(manifest());
         if (!Files.isRegularFile(file)) {
-            throw Failure.refused(file + ": no such file (expected: the manifest of " + name()
+            throw CommandFailure.refused(file + ": no such file (expected: the manifest of " + name()
                     + "; with --hosts, only deploy needs it)");
         }
         try {
             List<String> hosts = YamlDocument.parse(Artifact.textOf(file)).values("hosts");
             if (String.join("", hosts).isEmpty()) {
-                throw Failure.refused(
+                throw CommandFailure.refused(
                         file
                                 + " names no hosts (expected: a line such as \"hosts: [delta, epsilon]\", or --hosts HOST,...)");
             }
             return hosts;
         } catch (UnreadableFileException e) {
-            throw Failure.refused(file + ":" + e.line() + ": " + e.getMessage());
+            throw CommandFailure.refused(file + ":" + e.line() + ": " + e.getMessage());
         }
     }
 }

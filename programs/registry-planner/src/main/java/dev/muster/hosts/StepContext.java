@@ -4,8 +4,8 @@ package dev.muster.hosts;
 import dev.muster.hosts.request.HostQuery;
 import dev.muster.hosts.request.HostRequest;
 import dev.muster.hosts.ssh.Answer;
+import dev.muster.planner.AnswerTopic;
 import dev.muster.planner.Planning;
-import dev.muster.planner.Topic;
 import java.util.List;
 
 /** What all steps of one command use. */
@@ -14,11 +14,11 @@ record StepContext(
         Terminal terminal,
         Distribution distribution,
         TlsDirectory tls,
-        Hosts hosts,
+        HostCaller hosts,
         PlannedCluster cluster,
         Planning planning) {
     /** Gives the planner the answers of hosts, or why they have failed. */
-    void record(Topic topic, Answers answers) {
+    void record(AnswerTopic topic, HostAnswers answers) {
         answers.byHost().forEach((host, answer) -> {
             if (answer.code() == Answer.UNFIT) {
                 planning.unfit(topic, host, answer.errors());
@@ -31,7 +31,7 @@ record StepContext(
     }
 
     /** Calls hosts, and records their answers. */
-    void ask(Topic topic, List<String> targets, HostRequest request) {
+    void ask(AnswerTopic topic, List<String> targets, HostRequest request) {
         record(topic, hosts.together(targets, request));
     }
 
@@ -39,7 +39,7 @@ record StepContext(
      * Asks hosts for all their facts. {@code names} are the host names whose addresses each target looks up and
      * reports.
      */
-    void survey(Topic topic, List<String> targets, List<String> names) {
+    void survey(AnswerTopic topic, List<String> targets, List<String> names) {
         ask(topic, targets, new HostQuery.Survey(names, arguments.prerequisites()));
     }
 

@@ -95,9 +95,9 @@ final class Terminal {
     }
 
     /** Prints the problems, and returns the failure for them. */
-    Failure refusal(List<String> problems) {
+    CommandFailure refusal(List<String> problems) {
         problems.forEach(this::say);
-        return Failure.refused("nothing was started or stopped");
+        return CommandFailure.refused("nothing was started or stopped");
     }
 
     /** Replaces control characters by spaces, and removes the carriage return with which ssh ends its messages. */

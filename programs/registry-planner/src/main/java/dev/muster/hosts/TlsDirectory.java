@@ -37,7 +37,7 @@ record TlsDirectory(Path path) {
     /** Returns a file of this directory. Refuses a name that leads elsewhere, because names can come from hosts. */
     Path file(String name) {
         if (name.contains("/") || name.matches("\\.{0,2}")) {
-            throw new Failure(Failure.FAILED, name + " (expected: the name of a file in " + path + ")");
+            throw new CommandFailure(CommandFailure.FAILED, name + " (expected: the name of a file in " + path + ")");
         }
         return path.resolve(name);
     }
@@ -61,8 +61,8 @@ record TlsDirectory(Path path) {
      */
     Path key(String owner) {
         if (owner.equalsIgnoreCase(AUTHORITY)) {
-            throw new Failure(
-                    Failure.FAILED,
+            throw new CommandFailure(
+                    CommandFailure.FAILED,
                     "a host has the certificate name " + owner + " (expected: any other, because that is the CA)");
         }
         return file(owner + KEY);
@@ -97,8 +97,8 @@ record TlsDirectory(Path path) {
             // Refuses an owner that ends with "-key", because its certificate file would be the key file of another
             // owner, such as ca-key.pem.
             if (owner.toLowerCase(Locale.ROOT).endsWith("-key")) {
-                throw new Failure(
-                        Failure.FAILED,
+                throw new CommandFailure(
+                        CommandFailure.FAILED,
                         "a host has the certificate name " + owner + " (expected: one that does not end with -key)");
             }
             files.put(certificateName, tls.certificate(owner));
@@ -117,7 +117,8 @@ record TlsDirectory(Path path) {
                 }
                 return new PemFiles(contents);
             } catch (IOException e) {
-                throw new Failure(Failure.FAILED, "the certificates in " + tls.path() + " cannot be read: " + e);
+                throw new CommandFailure(
+                        CommandFailure.FAILED, "the certificates in " + tls.path() + " cannot be read: " + e);
             }
         }
     }
@@ -129,7 +130,7 @@ record TlsDirectory(Path path) {
             return facts;
         }
         if (!Files.isDirectory(path) || !Files.isReadable(path) || !Files.isExecutable(path)) {
-            throw Failure.refused("--tls: " + path + " (expected: a folder that this user can read)");
+            throw CommandFailure.refused("--tls: " + path + " (expected: a folder that this user can read)");
         }
         try (Stream<Path> files = Files.list(path)) {
             for (Path file : files.filter(Files::exists).sorted().toList()) {

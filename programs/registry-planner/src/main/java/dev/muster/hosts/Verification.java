@@ -5,7 +5,7 @@ import dev.muster.config.YamlDocument;
 import dev.muster.host.DaemonThreads;
 import dev.muster.hosts.request.HostQuery;
 import dev.muster.hosts.ssh.Answer;
-import dev.muster.hosts.wire.Lines;
+import dev.muster.hosts.wire.BoundedLineReader;
 import java.io.File;
 import java.io.IOException;
 import java.time.Duration;
@@ -68,7 +68,8 @@ record Verification(String command, Duration limit) {
                 .redirectErrorStream(true)
                 .start();
         Thread output = DaemonThreads.named("verify")
-                .newThread(() -> Lines.read(process.getInputStream(), line -> terminal.printError("verify: " + line)));
+                .newThread(() -> BoundedLineReader.read(
+                        process.getInputStream(), line -> terminal.printError("verify: " + line)));
         output.start();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> kill(process)));
         try {

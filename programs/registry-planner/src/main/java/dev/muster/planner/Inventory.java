@@ -89,7 +89,7 @@ record Inventory(List<Entry> entries) {
          * Whether the operator's TLS directory confirms this entry: it has a keeper certificate for the id, and the id
          * is derived from the entry's ssh destination.
          */
-        boolean isConfirmedBy(Folder folder) {
+        boolean isConfirmedBy(TlsDirectorySnapshot folder) {
             return folder.hasCertificate(keeper()) && id.matches(Pattern.quote(idOf(destination)) + "(_\\d+)?");
         }
 
@@ -181,7 +181,7 @@ record Inventory(List<Entry> entries) {
      * Returns the active entry of a host, or else a new entry. A new entry prefers an id for which the TLS directory
      * has a certificate, which recovers the ids if the inventory was lost together with all nodes.
      */
-    Entry entryFor(String destination, Folder folder) {
+    Entry entryFor(String destination, TlsDirectorySnapshot folder) {
         return find(entry -> entry.isOn(destination)).orElseGet(() -> {
             String name = idOf(destination);
             List<Entry> unused = IntStream.rangeClosed(

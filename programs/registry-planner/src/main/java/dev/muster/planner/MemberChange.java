@@ -14,13 +14,13 @@ final class MemberChange {
     static final String MARK = "add";
 
     private final Request request;
-    private final Folder folder;
+    private final TlsDirectorySnapshot folder;
     private final Cluster cluster;
-    private final Security security;
-    private final Layout layout;
+    private final TlsSetup security;
+    private final UserLayout layout;
     private final PlanBuilder plan;
 
-    MemberChange(Input input, Cluster cluster, Security security, Layout layout, PlanBuilder plan) {
+    MemberChange(PlannerInput input, Cluster cluster, TlsSetup security, UserLayout layout, PlanBuilder plan) {
         this.layout = layout;
         this.request = input.request();
         this.folder = input.folder();
@@ -68,7 +68,7 @@ final class MemberChange {
         layout.recordRemoval();
         layout.finishChange(request.lost()
                 .flatMap(lost -> survey(lost, "stop its services: muster keeper shutdown"))
-                .filter(host -> !host.hasNode() && (security != Security.TLS || folder.isKnownTo(host))));
+                .filter(host -> !host.hasNode() && (security != TlsSetup.TLS || folder.isKnownTo(host))));
     }
 
     private boolean isNew(Cluster.Seat seat) {
@@ -90,8 +90,8 @@ final class MemberChange {
 
     /** Surveys the lost host, and prints the advice if it does not answer. It is asked last, because ssh usually hangs on it. */
     private Optional<Host> survey(String lost, String advice) {
-        Facts facts =
-                plan.ask(Topic.LOST, List.of(lost), new Question.AskLost()).getOrDefault(lost, Facts.NONE);
+        Facts facts = plan.ask(AnswerTopic.LOST, List.of(lost), new Question.AskLost())
+                .getOrDefault(lost, Facts.NONE);
         Optional<Host> host = Host.of(lost, facts);
         if (host.isEmpty()) {
             plan.say(lost + " does not answer. If it ever comes back, " + advice);
@@ -108,6 +108,6 @@ final class MemberChange {
                 && cluster.leaving().orElse(host.node()).equals(host.node())
                 && cluster.peers().withNode(host.node()).isEmpty()
                 && cluster.peers().sharesMemberWith(host.peers())
-                && (security != Security.TLS || folder.isKnownTo(host));
+                && (security != TlsSetup.TLS || folder.isKnownTo(host));
     }
 }

@@ -21,7 +21,7 @@ final class PlanBuilder {
     /** The exit code of a command that has to be repeated. */
     static final int INCOMPLETE = 5;
 
-    private final Input input;
+    private final PlannerInput input;
     private final List<HostStep> steps = new ArrayList<>();
     private final Set<String> problems = new LinkedHashSet<>();
 
@@ -34,7 +34,7 @@ final class PlanBuilder {
         }
     }
 
-    PlanBuilder(Input input) {
+    PlanBuilder(PlannerInput input) {
         this.input = input;
     }
 
@@ -80,7 +80,7 @@ final class PlanBuilder {
      * reaches this call again, finds the answers, and discards the steps collected so far, because they have been
      * executed.
      */
-    Map<String, Facts> ask(Topic topic, List<String> destinations, Question question) {
+    Map<String, Facts> ask(AnswerTopic topic, List<String> destinations, Question question) {
         Map<String, Facts> answers = input.about(topic);
         if (answers.isEmpty()) {
             steps.add(new HostStep(question, destinations));
@@ -91,7 +91,7 @@ final class PlanBuilder {
     }
 
     /** Like {@link #ask}, for a topic about which the script asks one host after the other. */
-    Facts askOne(Topic topic, Host host, Question question) {
+    Facts askOne(AnswerTopic topic, Host host, Question question) {
         Facts answer = input.about(topic).get(host.destination());
         if (answer == null) {
             on(List.of(host), question);

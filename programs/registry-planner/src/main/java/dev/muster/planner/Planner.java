@@ -23,15 +23,15 @@ import java.util.stream.Stream;
 final class Planner {
     private static final String DEFAULT_NAME = "muster";
 
-    private final Input input;
+    private final PlannerInput input;
     private final Request request;
     private final PlanBuilder plan;
     private final Cluster cluster;
-    private final Security security;
-    private final Layout layout;
-    private final Certificates certificates;
+    private final TlsSetup security;
+    private final UserLayout layout;
+    private final CertificatePlanner certificates;
 
-    private Planner(Input input, PlanBuilder plan) {
+    private Planner(PlannerInput input, PlanBuilder plan) {
         this.input = input;
         this.request = input.request();
         this.plan = plan;
@@ -44,20 +44,20 @@ final class Planner {
         if (!request.command().renews()) {
             Survey.refuseUnfitHosts(input, plan);
         }
-        this.cluster = new Membership(input, survey, plan).decide();
-        this.security = Security.decide(request, cluster, plan);
+        this.cluster = new MembershipPlanner(input, survey, plan).decide();
+        this.security = TlsSetup.decide(request, cluster, plan);
         this.layout = isSeparate
                 ? new SeparateLayout(input, cluster, inventory, services, security, plan)
                 : new SharedLayout(request, cluster, security, plan);
-        this.certificates = new Certificates(input, cluster, layout, plan);
+        this.certificates = new CertificatePlanner(input, cluster, layout, plan);
     }
 
     /** Returns the steps up to the end of the command, or up to the next question for the hosts. */
-    static List<HostStep> plan(Input input) {
+    static List<HostStep> plan(PlannerInput input) {
         PlanBuilder plan = new PlanBuilder(input);
         try {
             if (input.request().command() == Command.STATUS) {
-                Status.report(input, plan);
+                StatusPlanner.report(input, plan);
             } else if (input.request().command().concernsService()) {
                 List<ServiceState> hosts = new ServiceSurvey(input, plan).lockAndAsk();
                 switch (input.request().command()) {
@@ -78,7 +78,7 @@ final class Planner {
      * Converts the request to one about a host for services if the leaving host is one. Only the cluster knows whether that host has a
      * node.
      */
-    private static Input withRoleOfLostHost(Input input) {
+    private static PlannerInput withRoleOfLostHost(PlannerInput input) {
         Request request = input.request();
         Survey survey = Survey.of(input);
         if (request.lost()
@@ -90,11 +90,11 @@ final class Planner {
     }
 
     private void run() {
-        Restarts restarts = new Restarts(input, cluster, plan);
+        RestartPlanner restarts = new RestartPlanner(input, cluster, plan);
         Renewal renewal = new Renewal(input, cluster, certificates, layout, restarts, plan);
         MemberChange change = new MemberChange(input, cluster, security, layout, plan);
         RestoreRules.validate(request, cluster, plan);
-        if (security == Security.TLS) {
+        if (security == TlsSetup.TLS) {
             certificates.validate();
         }
         validateName();
@@ -149,7 +149,7 @@ final class Planner {
         }
     }
 
-    private void up(Restarts restarts) {
+    private void up(RestartPlanner restarts) {
         List<Host> hosts = cluster.hosts();
         List<Host> startable = prepare();
         request.backup().ifPresent(backup -> plan.on(hosts, new NodeStep.Restore(RestoreRules.mark(backup))));
@@ -159,11 +159,11 @@ final class Planner {
         }
         plan.on(startable, new NodeStep.Start());
         // With TLS that was set up by hand, the script may have no permission to register an instance.
-        plan.on(hosts, security == Security.BY_HAND ? new NodeStep.Await() : new NodeStep.Check());
+        plan.on(hosts, security == TlsSetup.BY_HAND ? new NodeStep.Await() : new NodeStep.Check());
         layout.finishInstallation(restarts);
         plan.on(cluster.hosts(seat -> !seat.host().facts().has("http")), new InstallationStep.TestHttpPorts());
         // Checks access before the markers are removed, because an interrupted restore can be repeated only until then.
-        if (request.backup().isPresent() && security == Security.TLS) {
+        if (request.backup().isPresent() && security == TlsSetup.TLS) {
             RestoredAccess.check(input, allHosts(), plan).forEach(plan::say);
         }
         if (cluster.isComplete()) {
@@ -192,7 +192,7 @@ final class Planner {
         }
         plan.add(new Declaration.Peers(
                 cluster.peers().members().stream().map(PeerEntry::toString).toList()));
-        if (security == Security.TLS) {
+        if (security == TlsSetup.TLS) {
             plan.add(new Declaration.Credential(certificates.credential()));
         }
         InheritedSettings.announce(request, cluster, plan);
@@ -234,7 +234,7 @@ final class Planner {
                         .map(host -> cluster.memberOn(host).endpoint())
                         .toList()));
         plan.on(open, new InstallationStep.TestPorts(cluster.port()));
-        boolean hasTls = security == Security.TLS;
+        boolean hasTls = security == TlsSetup.TLS;
         if (hasTls
                 && (certificates.issues()
                         || (layout instanceof SeparateLayout && input.folder().canIssue()))) {

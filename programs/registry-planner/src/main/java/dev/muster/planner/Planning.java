@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 public final class Planning {
     private final Facts folder;
     private final List<String> request = new ArrayList<>();
-    private final Map<Topic, Map<String, Facts>> answers = new EnumMap<>(Topic.class);
+    private final Map<AnswerTopic, Map<String, Facts>> answers = new EnumMap<>(AnswerTopic.class);
 
     /** {@code folder} has the facts of the directory with the certificates. */
     public Planning(List<String> folder) {
@@ -29,7 +29,7 @@ public final class Planning {
     }
 
     /** Adds the answer of a host. One with an invalid fact counts as a failure. */
-    public void answered(Topic topic, String host, List<String> facts) {
+    public void answered(AnswerTopic topic, String host, List<String> facts) {
         FactRules.problem(facts)
                 .ifPresentOrElse(
                         problem -> failed(topic, host, List.of(problem)),
@@ -37,17 +37,17 @@ public final class Planning {
     }
 
     /** Like {@link #failed}, for a host that accepts the login but lacks what the program needs. */
-    public void unfit(Topic topic, String host, List<String> reason) {
+    public void unfit(AnswerTopic topic, String host, List<String> reason) {
         failed(topic, host, reason);
         add(topic, host, Stream.of("unfit"));
     }
 
     /** Adds that a host could not be asked, with the lines of the reason. */
-    public void failed(Topic topic, String host, List<String> reason) {
+    public void failed(AnswerTopic topic, String host, List<String> reason) {
         add(topic, host, Stream.concat(reason.stream(), Stream.of("")).map(line -> "error " + line));
     }
 
-    private void add(Topic topic, String host, Stream<String> facts) {
+    private void add(AnswerTopic topic, String host, Stream<String> facts) {
         Map<String, Facts> about = answers.computeIfAbsent(topic, absent -> new LinkedHashMap<>());
         Stream<String> earlier = about.getOrDefault(host, Facts.NONE).lines().stream();
         about.put(
@@ -59,7 +59,7 @@ public final class Planning {
         return Planner.plan(input());
     }
 
-    Input input() {
-        return new Input(Request.of(new Facts(request)), Folder.of(folder), answers);
+    PlannerInput input() {
+        return new PlannerInput(Request.of(new Facts(request)), TlsDirectorySnapshot.of(folder), answers);
     }
 }

@@ -22,13 +22,13 @@ final class ReleasePlanner {
     /** The disk space that a deployment leaves free for the services and the keeper. */
     private static final long RESERVE_KIBIBYTES = 64 * 1024;
 
-    private final Input input;
+    private final PlannerInput input;
     private final Request request;
     private final Service service;
     private final ServiceSecrets secrets;
     private final PlanBuilder plan;
 
-    ReleasePlanner(Input input, PlanBuilder plan) {
+    ReleasePlanner(PlannerInput input, PlanBuilder plan) {
         this.input = input;
         this.request = input.request();
         this.service = request.service();
@@ -103,7 +103,7 @@ final class ReleasePlanner {
         if (!due.isEmpty()) {
             List<String> destinations =
                     due.stream().map(host -> host.host().destination()).toList();
-            Map<String, Facts> checks = plan.ask(Topic.CHECK, destinations, new Question.AskCheck(target));
+            Map<String, Facts> checks = plan.ask(AnswerTopic.CHECK, destinations, new Question.AskCheck(target));
             hostsOf(due).stream()
                     .filter(host -> !ServiceState.isComplete(checks.getOrDefault(host.destination(), Facts.NONE)))
                     .forEach(host -> plan.problem(host + ": " + reason(host, checks)));
@@ -127,7 +127,7 @@ final class ReleasePlanner {
                             : "keep " + Retention.KEPT + " releases on each host, and delete the others");
             return;
         }
-        Map<String, Facts> answers = ask(Topic.RESULT, new Question.AskResult());
+        Map<String, Facts> answers = ask(AnswerTopic.RESULT, new Question.AskResult());
         List<ServiceState> after = ServiceState.ofAnswers(hostsOf(before), answers);
         List<String> found = new ArrayList<>();
         boolean isAstray = after.size() < before.size();
@@ -208,11 +208,11 @@ final class ReleasePlanner {
      * unchanged.
      */
     private boolean hasReturned(ServiceState before, ServiceState after, String target) {
-        Facts answer = input.about(Topic.RETURN).get(before.host().destination());
+        Facts answer = input.about(AnswerTopic.RETURN).get(before.host().destination());
         return answer == null || (ServiceState.isComplete(answer) && after.has(before.former(target)));
     }
 
-    private Map<String, Facts> ask(Topic topic, Question question) {
+    private Map<String, Facts> ask(AnswerTopic topic, Question question) {
         return plan.ask(topic, request.hosts(), question);
     }
 

@@ -15,20 +15,20 @@ import java.util.stream.Stream;
  */
 final class Renewal {
     private final Command command;
-    private final Folder folder;
+    private final TlsDirectorySnapshot folder;
     private final Cluster cluster;
-    private final Certificates certificates;
-    private final Layout layout;
-    private final Restarts restarts;
+    private final CertificatePlanner certificates;
+    private final UserLayout layout;
+    private final RestartPlanner restarts;
     private final ServiceRenewal deployed;
     private final PlanBuilder plan;
 
     Renewal(
-            Input input,
+            PlannerInput input,
             Cluster cluster,
-            Certificates certificates,
-            Layout layout,
-            Restarts restarts,
+            CertificatePlanner certificates,
+            UserLayout layout,
+            RestartPlanner restarts,
             PlanBuilder plan) {
         this.layout = layout;
         this.command = input.request().command();
@@ -43,9 +43,9 @@ final class Renewal {
         this.plan = plan;
     }
 
-    void validate(Security security) {
+    void validate(TlsSetup security) {
         boolean hasReplaced = !folder.replaced().isEmpty();
-        if (command.renews() && security != Security.TLS) {
+        if (command.renews() && security != TlsSetup.TLS) {
             plan.problem("the cluster does not use TLS (expected: certificates to renew)");
         } else if (command == Command.RENEW && folder.isReplacing()) {
             plan.problem("the authority is being replaced (expected: first the end of that); run: "
@@ -102,7 +102,7 @@ final class Renewal {
     void addAuthority() {
         List<String> clients = layout.announceCertificates();
         if (folder.trusted().isEmpty()) {
-            String nodes = String.join(",", Certificates.owners(cluster.seats()));
+            String nodes = String.join(",", CertificatePlanner.owners(cluster.seats()));
             plan.add(new CertificateStep.ReplaceFolder(nodes, commonAuthorities()));
             plan.done(folder.path()
                     + " has the certificate authority and the certificate of the operator: keep it in a safe place");

@@ -71,7 +71,7 @@ final class RestoreRules {
                         + ": /var/lib/muster has another backup, from an interrupted run (expected: the same backup, or an"
                         + " empty folder); to begin anew, run \"hosts.sh down\" and move the data away");
             } else if (!isFounded) {
-                Membership.requireNoData(host, plan);
+                MembershipPlanner.requireNoData(host, plan);
             }
         }
         if (!cluster.isComplete() && cluster.hosts().stream().anyMatch(RestoreRules::isEmpty)) {

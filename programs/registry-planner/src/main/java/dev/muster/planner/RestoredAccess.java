@@ -26,12 +26,12 @@ final class RestoredAccess {
     private static final Pattern NOTE =
             Pattern.compile("/etc/muster/deployed/([^/]+)/keyspaces:([a-zA-Z0-9][a-zA-Z0-9._-]*\\*?)");
 
-    private final Folder folder;
+    private final TlsDirectorySnapshot folder;
     private final List<Host> hosts;
     private final Facts access;
     private final Map<String, Facts> notes;
 
-    private RestoredAccess(Folder folder, List<Host> hosts, Facts access, Map<String, Facts> notes) {
+    private RestoredAccess(TlsDirectorySnapshot folder, List<Host> hosts, Facts access, Map<String, Facts> notes) {
         this.folder = folder;
         this.hosts = hosts;
         this.access = access;
@@ -39,14 +39,14 @@ final class RestoredAccess {
     }
 
     /** Asks the cluster, which has to serve, and returns the warnings. The first of the {@code hosts} has a node. */
-    static List<String> check(Input input, List<Host> hosts, PlanBuilder plan) {
-        Folder folder = input.folder();
+    static List<String> check(PlannerInput input, List<Host> hosts, PlanBuilder plan) {
+        TlsDirectorySnapshot folder = input.folder();
         if (input.request().dryRun() || clients(folder).isEmpty()) {
             return List.of();
         }
         Host node = hosts.get(0);
         List<String> destinations = hosts.stream().map(Host::destination).toList();
-        Facts access = plan.ask(Topic.ACCESS, destinations, new Question.AskAccess())
+        Facts access = plan.ask(AnswerTopic.ACCESS, destinations, new Question.AskAccess())
                 .getOrDefault(node.destination(), Facts.NONE);
         if (!access.has("complete")) {
             return List.of(
@@ -57,11 +57,11 @@ final class RestoredAccess {
         }
         return access.has("open")
                 ? List.of()
-                : new RestoredAccess(folder, hosts, access, input.about(Topic.KEYSPACES)).warnings();
+                : new RestoredAccess(folder, hosts, access, input.about(AnswerTopic.KEYSPACES)).warnings();
     }
 
     /** Returns the certificates that a service could have. The script admits those of keepers, backups and notifiers by itself. */
-    private static List<String> clients(Folder folder) {
+    private static List<String> clients(TlsDirectorySnapshot folder) {
         return folder.files().stream()
                 .filter(file -> file.endsWith(CERTIFICATE))
                 .map(file -> file.substring(0, file.length() - CERTIFICATE.length()))

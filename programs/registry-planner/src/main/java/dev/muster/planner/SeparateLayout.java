@@ -23,33 +23,33 @@ import java.util.stream.Stream;
  * certificates have stopped the cluster. Backups go to the hosts of nodes by default, because a host for services is trusted
  * less, and could forge what a restore brings back.
  */
-final class SeparateLayout implements Layout {
+final class SeparateLayout implements UserLayout {
     private final Request request;
     private final Cluster cluster;
     private final ServiceHosts services;
     private final boolean hasTls;
     private final boolean canIssue;
     private final PlanBuilder plan;
-    private final Conversion conversion;
-    private final Identities identities;
-    private final Backups backups;
-    private final Notifiers notifiers;
+    private final UserSeparationPlanner conversion;
+    private final HostIdentityPlanner identities;
+    private final BackupPlanner backups;
+    private final NotifierPlanner notifiers;
 
     SeparateLayout(
-            Input input,
+            PlannerInput input,
             Cluster cluster,
             Inventory inventory,
             ServiceHosts services,
-            Security security,
+            TlsSetup security,
             PlanBuilder plan) {
         this.request = input.request();
         this.cluster = cluster;
         this.services = services;
-        this.hasTls = security == Security.TLS;
+        this.hasTls = security == TlsSetup.TLS;
         this.canIssue = !hasTls || cluster.isNew() || input.folder().canIssue();
         this.plan = plan;
-        this.conversion = new Conversion(input, cluster, services, security, plan);
-        this.identities = new Identities(input, cluster, inventory, services, security, plan);
+        this.conversion = new UserSeparationPlanner(input, cluster, services, security, plan);
+        this.identities = new HostIdentityPlanner(input, cluster, inventory, services, security, plan);
         // After a restore on other machines, the inventory lacks the backups, and only the hosts report them. The
         // reports from hosts of nodes are trusted.
         cluster.hosts(seat -> seat.host().isSeparate() && seat.host().facts().has("backups"))
@@ -58,8 +58,8 @@ final class SeparateLayout implements Layout {
                 .filter(host -> isAdded(host) && host.facts().has("backups") && identities.hadBackups(host))
                 .forEach(identities::allowBackups);
         List<Host> separate = all().stream().filter(conversion::separates).toList();
-        this.backups = new Backups(request, separate, identities, plan);
-        this.notifiers = new Notifiers(input, separate, identities, plan);
+        this.backups = new BackupPlanner(request, separate, identities, plan);
+        this.notifiers = new NotifierPlanner(input, separate, identities, plan);
     }
 
     /** Whether the cluster has this layout, or is on its way there. */
@@ -136,7 +136,7 @@ final class SeparateLayout implements Layout {
                         || request.command().installs()
                         || request.command() == Command.RESTART)
                 .toList();
-        plan.on(hosts, new InstallationStep.InstallPrograms(Layout.needy(hosts)));
+        plan.on(hosts, new InstallationStep.InstallPrograms(UserLayout.needy(hosts)));
         // Allows backups only on hosts of nodes and on new hosts. A known host for services could pretend to need a
         // conversion in order to get a certificate for backups.
         conversion.checkUnits().stream()
@@ -175,7 +175,7 @@ final class SeparateLayout implements Layout {
     }
 
     @Override
-    public void finishInstallation(Restarts restarts) {
+    public void finishInstallation(RestartPlanner restarts) {
         identities.admit();
         identities.dismissRemoved();
         conversion.convertNodes(restarts);

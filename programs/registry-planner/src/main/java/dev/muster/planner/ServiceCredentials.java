@@ -13,12 +13,12 @@ import java.util.List;
  */
 final class ServiceCredentials {
     private final Service service;
-    private final Folder folder;
+    private final TlsDirectorySnapshot folder;
     private final List<ServiceState> hosts;
     private final List<Host> needy;
     private final boolean admits;
 
-    ServiceCredentials(Service service, Folder folder, List<ServiceState> hosts) {
+    ServiceCredentials(Service service, TlsDirectorySnapshot folder, List<ServiceState> hosts) {
         this.service = service;
         this.folder = folder;
         this.hosts = hosts.stream()

@@ -64,7 +64,7 @@ record ServiceHosts(List<Host> hosts, Map<String, String> leftOut) {
                 .toList();
         Map<String, Facts> answers = new LinkedHashMap<>();
         if (!destinations.isEmpty()) {
-            Map<String, Facts> all = plan.ask(Topic.SERVICES, destinations, new Question.AskServices());
+            Map<String, Facts> all = plan.ask(AnswerTopic.SERVICES, destinations, new Question.AskServices());
             destinations.forEach(host -> answers.put(host, all.getOrDefault(host, Facts.NONE)));
         }
         return answers;
@@ -72,7 +72,7 @@ record ServiceHosts(List<Host> hosts, Map<String, String> leftOut) {
 
     /** Splits the surveyed hosts into usable and skipped ones. A problem on a new host refuses the command. */
     static ServiceHosts of(
-            Input input, Map<String, Facts> answers, Inventory inventory, Survey survey, PlanBuilder plan) {
+            PlannerInput input, Map<String, Facts> answers, Inventory inventory, Survey survey, PlanBuilder plan) {
         List<Host> hosts = new ArrayList<>();
         Map<String, String> leftOut = new LinkedHashMap<>();
         answers.forEach((destination, facts) -> {
@@ -91,9 +91,9 @@ record ServiceHosts(List<Host> hosts, Map<String, String> leftOut) {
         return new ServiceHosts(hosts, leftOut);
     }
 
-    private static List<String> problems(Host host, Input input, Inventory inventory, Survey survey) {
+    private static List<String> problems(Host host, PlannerInput input, Inventory inventory, Survey survey) {
         Request request = input.request();
-        Folder folder = input.folder();
+        TlsDirectorySnapshot folder = input.folder();
         List<String> problems = new ArrayList<>(Survey.problemsOf(host, request));
         if (host.hasNode()) {
             problems.add("it has the node " + host.node()

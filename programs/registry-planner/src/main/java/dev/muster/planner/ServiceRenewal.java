@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
  * Renews the certificates of the services that {@code deploy} has installed. A host gets a key only if the directory of certificates
  * has a note of that deployment, because a compromised host could name any service. Immutable.
  */
-record ServiceRenewal(Folder folder, List<Host> hosts) {
+record ServiceRenewal(TlsDirectorySnapshot folder, List<Host> hosts) {
     void install(PlanBuilder plan) {
         for (String service : services()) {
             plan.on(hostsOf(service, true), new ReleaseStep.InstallServiceCertificate(service));

@@ -55,7 +55,7 @@ record ServiceRestart(Request request, PlanBuilder plan) {
             return true;
         }
         plan.say(host.host() + " restarts " + name + " (" + position + ")");
-        return ServiceState.isComplete(plan.askOne(Topic.SWITCH, host.host(), new Question.AskRestart()));
+        return ServiceState.isComplete(plan.askOne(AnswerTopic.SWITCH, host.host(), new Question.AskRestart()));
     }
 
     private void report(List<ServiceState> hosts, List<ServiceState> restarted, List<ServiceState> unknown) {

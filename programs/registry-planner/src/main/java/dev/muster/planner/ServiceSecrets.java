@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Decides whether the hosts of a service have its current secrets. Secrets come only from the operator, never from another host. Immutable. */
-record ServiceSecrets(Request request, Folder folder) {
+record ServiceSecrets(Request request, TlsDirectorySnapshot folder) {
     /** Whether the host has the secrets that the command brings. True if it brings none. */
     boolean areOn(ServiceState host) {
         return given().orElse(host.secrets()).equals(host.secrets());
@@ -49,8 +49,8 @@ record ServiceSecrets(Request request, Folder folder) {
                         && folder.isKnownTo(hosts.get(0).host()))
                 .ifPresent(digest -> plan.add(
                         digest.isEmpty()
-                                ? new ReleaseStep.DeleteLocalFiles(List.of(Folder.secretsNote(name)))
-                                : new ReleaseStep.CreateNote(Folder.secretsNote(name))));
+                                ? new ReleaseStep.DeleteLocalFiles(List.of(TlsDirectorySnapshot.secretsNote(name)))
+                                : new ReleaseStep.CreateNote(TlsDirectorySnapshot.secretsNote(name))));
     }
 
     private Optional<String> given() {

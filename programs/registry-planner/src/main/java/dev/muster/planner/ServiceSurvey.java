@@ -12,12 +12,12 @@ import java.util.Map;
 
 /** The beginning of each command that changes one service: takes its lock, and then reads its state. Needs no host of a node. For one plan. */
 final class ServiceSurvey {
-    private final Input input;
+    private final PlannerInput input;
     private final Request request;
     private final Service service;
     private final PlanBuilder plan;
 
-    ServiceSurvey(Input input, PlanBuilder plan) {
+    ServiceSurvey(PlannerInput input, PlanBuilder plan) {
         this.input = input;
         this.request = input.request();
         this.service = request.service();
@@ -32,7 +32,7 @@ final class ServiceSurvey {
         plan.add(new Declaration.Service(service.name(), service.user()));
         plan.on(keepers.subList(0, 1), new ReleaseStep.Lock(UnitNames.deploymentLock(service.name())));
         Map<String, Facts> answers = plan.ask(
-                Topic.RELEASES,
+                AnswerTopic.RELEASES,
                 request.hosts(),
                 request.command() == Command.DEPLOY
                         ? new Question.AskReleases(service.release(), service.checksum())
@@ -54,7 +54,7 @@ final class ServiceSurvey {
     private List<Host> keepers() {
         List<Host> hosts = new ArrayList<>();
         for (String destination : request.hosts()) {
-            Facts facts = input.about(Topic.SURVEY).getOrDefault(destination, Facts.NONE);
+            Facts facts = input.about(AnswerTopic.SURVEY).getOrDefault(destination, Facts.NONE);
             Host host = new Host(destination, facts);
             if (!ServiceState.isComplete(facts)) {
                 plan.problem(host + " " + Survey.failure(destination, facts)

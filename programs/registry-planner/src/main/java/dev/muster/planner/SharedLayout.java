@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Optional;
 
 /** The layout of {@code up}: keeper, node and services run as one user, and all keepers have one certificate. */
-final class SharedLayout implements Layout {
+final class SharedLayout implements UserLayout {
     private final Request request;
     private final Cluster cluster;
-    private final Security security;
+    private final TlsSetup security;
     private final PlanBuilder plan;
 
-    SharedLayout(Request request, Cluster cluster, Security security, PlanBuilder plan) {
+    SharedLayout(Request request, Cluster cluster, TlsSetup security, PlanBuilder plan) {
         this.request = request;
         this.cluster = cluster;
         this.security = security;
@@ -53,12 +53,12 @@ final class SharedLayout implements Layout {
                     "warning: this creates a cluster with one user, in which each service can read the keys and the data of the node;"
                             + " for production, use \"hosts.sh setup\"");
         }
-        plan.on(cluster.hosts(), new InstallationStep.InstallRelease(Layout.needy(cluster.hosts())));
+        plan.on(cluster.hosts(), new InstallationStep.InstallRelease(UserLayout.needy(cluster.hosts())));
     }
 
     @Override
     public List<String> announceCertificates() {
-        return List.of(Folder.KEEPER);
+        return List.of(TlsDirectorySnapshot.KEEPER);
     }
 
     @Override
@@ -67,11 +67,11 @@ final class SharedLayout implements Layout {
     }
 
     @Override
-    public void finishInstallation(Restarts restarts) {
-        if (security == Security.TLS) {
+    public void finishInstallation(RestartPlanner restarts) {
+        if (security == TlsSetup.TLS) {
             plan.on(cluster.hosts().subList(0, 1), new AccessStep.AdmitKeepers());
         }
-        if (security != Security.BY_HAND) {
+        if (security != TlsSetup.BY_HAND) {
             plan.done(
                     "services on these hosts run as the user of node and keeper, and can use their keys and data. For production,"
                             + " with separate users and daily backups, run: " + request.setup());

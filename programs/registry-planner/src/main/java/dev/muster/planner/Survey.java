@@ -19,11 +19,11 @@ record Survey(List<Host> hosts, Map<String, String> absent) {
     private static final int MAX_NODES = 5;
 
     /** Splits the hosts of the command into those that have answered and those that have not. */
-    static Survey of(Input input) {
+    static Survey of(PlannerInput input) {
         List<Host> hosts = new ArrayList<>();
         Map<String, String> absent = new LinkedHashMap<>();
         for (String destination : input.request().hosts()) {
-            Facts facts = input.about(Topic.SURVEY).getOrDefault(destination, Facts.NONE);
+            Facts facts = input.about(AnswerTopic.SURVEY).getOrDefault(destination, Facts.NONE);
             Host.of(destination, facts)
                     .ifPresentOrElse(hosts::add, () -> absent.put(destination, reason(destination, facts)));
         }
@@ -40,14 +40,15 @@ record Survey(List<Host> hosts, Map<String, String> absent) {
     }
 
     /** Refuses the command if the host of a node is reachable but lacks a required program, instead of skipping that host. */
-    static void refuseUnfitHosts(Input input, PlanBuilder plan) {
+    static void refuseUnfitHosts(PlannerInput input, PlanBuilder plan) {
         List<String> unfit = input.request().hosts().stream()
-                .filter(host ->
-                        input.about(Topic.SURVEY).getOrDefault(host, Facts.NONE).has("unfit"))
+                .filter(host -> input.about(AnswerTopic.SURVEY)
+                        .getOrDefault(host, Facts.NONE)
+                        .has("unfit"))
                 .toList();
         if (!unfit.isEmpty()) {
             unfit.forEach(host -> plan.problem(
-                    host + ": " + reason(host, input.about(Topic.SURVEY).getOrDefault(host, Facts.NONE))));
+                    host + ": " + reason(host, input.about(AnswerTopic.SURVEY).getOrDefault(host, Facts.NONE))));
             plan.stopAtProblems();
         }
     }

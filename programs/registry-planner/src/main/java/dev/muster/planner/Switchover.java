@@ -53,7 +53,7 @@ final class Switchover {
         Question change = request.command() == Command.DEPLOY
                 ? new Question.AskDeploy(target, former)
                 : new Question.AskRollback(target, former);
-        return ServiceState.isComplete(plan.askOne(Topic.SWITCH, host.host(), change));
+        return ServiceState.isComplete(plan.askOne(AnswerTopic.SWITCH, host.host(), change));
     }
 
     private boolean hasNewSecrets(ServiceState host) {
@@ -68,7 +68,7 @@ final class Switchover {
             plan.print("run the command of --verify for " + host.host());
             return true;
         }
-        return ServiceState.isComplete(plan.askOne(Topic.VERIFY, host.host(), new Question.AskVerify(target)));
+        return ServiceState.isComplete(plan.askOne(AnswerTopic.VERIFY, host.host(), new Question.AskVerify(target)));
     }
 
     /**
@@ -91,7 +91,7 @@ final class Switchover {
                                         + (request.serviceOptions().secrets().isPresent()
                                                 ? " with its former secrets"
                                                 : ""));
-                var unused = plan.askOne(Topic.RETURN, host.host(), new Question.AskReturn(former));
+                var unused = plan.askOne(AnswerTopic.RETURN, host.host(), new Question.AskReturn(former));
             }
         }
     }

@@ -16,11 +16,11 @@ import java.util.stream.Stream;
  */
 final class Undeployment {
     private final Request request;
-    private final Folder folder;
+    private final TlsDirectorySnapshot folder;
     private final String name;
     private final PlanBuilder plan;
 
-    Undeployment(Input input, PlanBuilder plan) {
+    Undeployment(PlannerInput input, PlanBuilder plan) {
         this.request = input.request();
         this.folder = input.folder();
         this.name = request.service().name();
@@ -100,7 +100,8 @@ final class Undeployment {
             return true;
         }
         plan.say("removing " + name + " from " + host.host());
-        return ServiceState.isComplete(plan.askOne(Topic.SWITCH, host.host(), new Question.AskRemove(deletesData)));
+        return ServiceState.isComplete(
+                plan.askOne(AnswerTopic.SWITCH, host.host(), new Question.AskRemove(deletesData)));
     }
 
     private Facts dismiss(List<Host> hosts) {
@@ -112,7 +113,7 @@ final class Undeployment {
         List<String> keepers =
                 hosts.stream().map(host -> host.facts().text("keeper-name")).toList();
         return plan.askOne(
-                Topic.DISMISSAL,
+                AnswerTopic.DISMISSAL,
                 hosts.get(0),
                 new Question.AskDismiss(hosts.get(0).facts().text("endpoints"), keepers));
     }
@@ -122,7 +123,10 @@ final class Undeployment {
                         hosts.stream().map(host -> name + "@" + host.name() + ".deployed"),
                         hasLostAccess
                                 ? Stream.of(
-                                        name + "-key.pem", name + ".pem", Folder.secretsNote(name), name + ".service")
+                                        name + "-key.pem",
+                                        name + ".pem",
+                                        TlsDirectorySnapshot.secretsNote(name),
+                                        name + ".service")
                                 : Stream.empty())
                 .filter(folder.files()::contains)
                 .toList();

@@ -5,8 +5,8 @@
  *
  * <p>Only the operator's machine runs it. A host that could choose the steps could have any key sent to itself.
  *
- * <p>{@code Membership} decides
- * which node runs where, {@code Certificates} and {@code Renewal} what is issued and trusted, and {@code Restarts} the
+ * <p>{@code MembershipPlanner} decides
+ * which node runs where, {@code CertificatePlanner} and {@code Renewal} what is issued and trusted, and {@code RestartPlanner} the
  * order.
  *
  * <ul>
@@ -14,7 +14,7 @@
  *       ({@code PlanBuilder#ask}).
  *   <li>A host that could not be asked has no {@code Host} object, so no rule can take it for an empty one.
  *   <li>Facts grow old, so each restart waits until another host sees a majority without the node
- *       ({@code ClusterCheck#awaitSpare}).
+ *       ({@code ClusterStateWaiter#awaitSpare}).
  *   <li>The program keeps no state. An interrupted command is planned again from the facts, which include the former
  *       {@code peers} and a mark on the host.
  * </ul>
@@ -33,7 +33,7 @@
  *
  * <ul>
  *   <li>{@code hosts.sh}: {@code Planner}, and {@code SeparateLayout} for all that {@code setup} adds; a new step is a
- *       record in {@code dev.muster.planner.step} with a line in {@code dev.muster.hosts.Steps}.
+ *       record in {@code dev.muster.planner.step} with a line in {@code dev.muster.hosts.StepExecutor}.
  *   <li>{@code hosts.sh deploy} and {@code rollback}: {@code ReleasePlanner}, {@code Switchover},
  *       {@code RollbackTarget}, {@code Retention}; their steps are in {@code dev.muster.hosts.ReleaseSteps}.
  * </ul>

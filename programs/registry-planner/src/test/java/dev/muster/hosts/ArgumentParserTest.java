@@ -50,7 +50,8 @@ final class ArgumentParserTest {
         assertThatThrownBy(() -> parse(line))
                 .hasMessageStartingWith(message)
                 .isInstanceOfSatisfying(
-                        Failure.class, failure -> assertThat(failure.code()).isEqualTo(3));
+                        CommandFailure.class,
+                        failure -> assertThat(failure.code()).isEqualTo(3));
     }
 
     @Test

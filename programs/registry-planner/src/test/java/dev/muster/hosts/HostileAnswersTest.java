@@ -195,7 +195,7 @@ final class HostileAnswersTest {
         TlsDirectory tls = new TlsDirectory(folder);
         StepContext context = new StepContext(null, null, null, tls, null, new PlannedCluster(tls), null);
 
-        assertThat(new Steps(context, null, null).missing()).isEmpty();
+        assertThat(new StepExecutor(context, null, null).missing()).isEmpty();
     }
 
     /** The inventory has the name that each host reports for itself, and a failed host takes a deployment back. */
@@ -220,7 +220,7 @@ final class HostileAnswersTest {
     private List<Sent> run(String command, UnaryOperator<Answer> hostile, boolean mustSucceed) throws Exception {
         List<Sent> all = new ArrayList<>();
         Map<String, String> releases = new HashMap<>();
-        Hosts.Transport transport = (host, release, call, listener) -> {
+        HostCaller.Transport transport = (host, release, call, listener) -> {
             all.add(new Sent(
                     host,
                     call.request(),
@@ -236,14 +236,14 @@ final class HostileAnswersTest {
                 .replace("FOLDER", folder.toString())
                 .split(" ", -1));
         try {
-            new Execution(
+            new PlanRunner(
                             ArgumentParser.parse(words, () -> {}).orElseThrow(),
                             terminal,
                             new Distribution(folder.resolve("muster-9")),
-                            new Hosts(transport, terminal),
+                            new HostCaller(transport, terminal),
                             false)
                     .run();
-        } catch (Failure e) {
+        } catch (CommandFailure e) {
             assertThat(mustSucceed)
                     .as("%s: %s", text.toString(StandardCharsets.UTF_8), e.getMessage())
                     .isFalse();

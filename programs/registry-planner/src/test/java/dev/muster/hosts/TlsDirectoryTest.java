@@ -29,7 +29,7 @@ final class TlsDirectoryTest {
         }
 
         assertThatThrownBy(() -> tls.select().with(owner, "keeper"))
-                .isInstanceOf(Failure.class)
+                .isInstanceOf(CommandFailure.class)
                 .hasMessageContaining("expected");
     }
 

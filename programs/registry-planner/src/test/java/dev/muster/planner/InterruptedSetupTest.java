@@ -42,7 +42,7 @@ final class InterruptedSetupTest {
         Machine delta = site.host("delta");
         delta.keeperRuns = true;
         delta.authorities = site.keys.trusted;
-        delta.certificates = List.of(Folder.KEEPER);
+        delta.certificates = List.of(TlsDirectorySnapshot.KEEPER);
         return site;
     }
 

@@ -20,8 +20,9 @@ final class Keys {
 
     int renewals;
 
-    Folder describe() {
-        return new Folder("tls", Set.copyOf(files), List.copyOf(trusted), List.copyOf(replaced), new TreeMap<>(nodes));
+    TlsDirectorySnapshot describe() {
+        return new TlsDirectorySnapshot(
+                "tls", Set.copyOf(files), List.copyOf(trusted), List.copyOf(replaced), new TreeMap<>(nodes));
     }
 
     void create(String authority, List<String> owners, List<String> clients) {

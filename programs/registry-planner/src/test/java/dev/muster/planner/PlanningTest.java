@@ -25,10 +25,10 @@ final class PlanningTest {
         Planning planning =
                 new Planning(List.of("path /my keys", "certificate n1 " + CERTIFICATE, "certificate damaged !!"));
         planning.request(List.of("command drop-old", "hosts ops@alpha beta", "insecure ", "at-once yes"));
-        planning.answered(Topic.SURVEY, "ops@alpha", List.of("member n1=alpha:7440 ", "insecure yes"));
-        planning.failed(Topic.SURVEY, "beta", List.of());
+        planning.answered(AnswerTopic.SURVEY, "ops@alpha", List.of("member n1=alpha:7440 ", "insecure yes"));
+        planning.failed(AnswerTopic.SURVEY, "beta", List.of());
 
-        Input input = planning.input();
+        PlannerInput input = planning.input();
 
         assertThat(input.request().command()).isEqualTo(Command.DROP_OLD);
         assertThat(input.request().hosts()).containsExactly("ops@alpha", "beta");
@@ -38,11 +38,13 @@ final class PlanningTest {
         assertThat(input.folder().nodes()).containsOnlyKeys("n1");
         assertThat(List.of("alpha", "fd77::1")).allMatch(place -> input.folder().certifies("n1", place));
         assertThat(input.folder().certifies("n1", "fd77::2")).isFalse();
-        assertThat(new Host("alpha", input.about(Topic.SURVEY).getOrDefault("ops@alpha", Facts.NONE))
+        assertThat(new Host("alpha", input.about(AnswerTopic.SURVEY).getOrDefault("ops@alpha", Facts.NONE))
                         .peers()
                         .members())
                 .containsExactly(new PeerEntry("n1", "alpha:7440", ""));
-        assertThat(input.about(Topic.SURVEY).getOrDefault("beta", Facts.NONE).has("error"))
+        assertThat(input.about(AnswerTopic.SURVEY)
+                        .getOrDefault("beta", Facts.NONE)
+                        .has("error"))
                 .isTrue();
     }
 }

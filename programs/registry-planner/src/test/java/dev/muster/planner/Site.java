@@ -24,7 +24,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Simulated hosts, and the program: executes plans as {@code dev.muster.hosts.Steps} does. Fails when a step costs the
+ * Simulated hosts, and the program: executes plans as {@code dev.muster.hosts.StepExecutor} does. Fails when a step costs the
  * majority, names a host that did not answer, or mixes clusters.
  */
 final class Site {
@@ -40,10 +40,10 @@ final class Site {
     /** The locks that other commands hold. */
     final Set<String> locks = new TreeSet<>();
 
-    /** The answers about {@link Topic#KEYSPACES}, by host. */
+    /** The answers about {@link AnswerTopic#KEYSPACES}, by host. */
     final Map<String, List<String>> notes = new HashMap<>();
 
-    /** The answer about {@link Topic#ACCESS}. */
+    /** The answer about {@link AnswerTopic#ACCESS}. */
     List<String> access = List.of("complete");
 
     Keys keys = new Keys();
@@ -271,8 +271,8 @@ final class Site {
     /** One call of the script. */
     private final class Run {
         private final Request request;
-        private final Folder folder = keys.describe();
-        private final Map<Topic, Map<String, Facts>> answers = new HashMap<>();
+        private final TlsDirectorySnapshot folder = keys.describe();
+        private final Map<AnswerTopic, Map<String, Facts>> answers = new HashMap<>();
         private final Map<Machine, String> nodes = new HashMap<>();
         private final Map<Machine, List<String>> identities = new HashMap<>();
         private final List<String> done = new ArrayList<>();
@@ -287,11 +287,11 @@ final class Site {
 
         Result toEnd() {
             request.hosts()
-                    .forEach(host -> answer(Topic.SURVEY, host, host(host).survey(machines.values())));
+                    .forEach(host -> answer(AnswerTopic.SURVEY, host, host(host).survey(machines.values())));
             try {
                 List<HostStep> steps;
                 do {
-                    steps = Planner.plan(new Input(request, folder, answers));
+                    steps = Planner.plan(new PlannerInput(request, folder, answers));
                     steps.forEach(this::carryOut);
                 } while (!steps.isEmpty() && steps.get(steps.size() - 1).action() instanceof Question);
                 return new Result(0, text.toString(), done);
@@ -300,7 +300,7 @@ final class Site {
             }
         }
 
-        private void answer(Topic topic, String host, Facts facts) {
+        private void answer(AnswerTopic topic, String host, Facts facts) {
             answers.computeIfAbsent(topic, first -> new HashMap<>()).put(host, facts);
         }
 
@@ -324,10 +324,10 @@ final class Site {
                     text.append(words.get(1)).append('\n');
                     throw new Exit(Integer.parseInt(words.get(0)));
                 }
-                case "ask_serving" -> step.hosts().forEach(host -> answer(Topic.SERVING, host, serving()));
-                case "ask_order" -> answer(Topic.ORDER, step.hosts().get(0), serving());
+                case "ask_serving" -> step.hosts().forEach(host -> answer(AnswerTopic.SERVING, host, serving()));
+                case "ask_order" -> answer(AnswerTopic.ORDER, step.hosts().get(0), serving());
                 case "ask_lost" ->
-                    answer(Topic.LOST, step.hosts().get(0), hosts.get(0).survey(machines.values()));
+                    answer(AnswerTopic.LOST, step.hosts().get(0), hosts.get(0).survey(machines.values()));
                 case "create_authority" -> change(() -> keys.create("ca" + ++authorities, words, clients()));
                 case "replace_folder" ->
                     change(() -> {
@@ -365,13 +365,13 @@ final class Site {
                 case "identity" -> identities.put(hosts.get(0), words);
                 case "ask_services" ->
                     step.hosts()
-                            .forEach(host ->
-                                    answer(Topic.SERVICES, host, host(host).survey(machines.values())));
+                            .forEach(host -> answer(
+                                    AnswerTopic.SERVICES, host, host(host).survey(machines.values())));
                 case "ask_units" ->
-                    step.hosts().forEach(host -> answer(Topic.UNITS, host, new Facts(host(host).findings)));
+                    step.hosts().forEach(host -> answer(AnswerTopic.UNITS, host, new Facts(host(host).findings)));
                 case "ask_access" -> {
-                    answer(Topic.ACCESS, step.hosts().get(0), new Facts(access));
-                    step.hosts().forEach(host -> answer(Topic.KEYSPACES, host, keyspaceNotes(host)));
+                    answer(AnswerTopic.ACCESS, step.hosts().get(0), new Facts(access));
+                    step.hosts().forEach(host -> answer(AnswerTopic.KEYSPACES, host, keyspaceNotes(host)));
                 }
                 case "renew" -> change(() -> keys.renewals++);
                 case "install_client_certificates" -> each(hosts, this::installClientCertificates);
@@ -398,7 +398,7 @@ final class Site {
                 case "shut_down" -> each(hosts, host -> host.keeperRuns = false);
                 case "schedule_backups" -> each(hosts, this::scheduleBackups);
                 case "install_notifiers" -> each(hosts, this::installNotifier);
-                case "admit_keepers" -> changeAccess(hosts, () -> admitted.add(Folder.KEEPER));
+                case "admit_keepers" -> changeAccess(hosts, () -> admitted.add(TlsDirectorySnapshot.KEEPER));
                 case "admit" ->
                     words.forEach(word ->
                             changeAccess(hosts, () -> admitted.add(word.substring(0, word.indexOf('=')))));
@@ -406,17 +406,18 @@ final class Site {
                 case "retire_keeper" -> changeAccess(hosts, this::retireKeeper);
                 case "revoke_tokens" -> each(hosts, host -> host.exposed = false);
                 case "lock" -> lock(words.get(0));
-                case "ask_releases" -> askService(Topic.RELEASES, hosts, service -> service.survey(words));
-                case "ask_result" -> askService(Topic.RESULT, hosts, service -> service.survey(words));
-                case "ask_check" -> askService(Topic.CHECK, hosts, service -> service.check(words.get(0)));
+                case "ask_releases" -> askService(AnswerTopic.RELEASES, hosts, service -> service.survey(words));
+                case "ask_result" -> askService(AnswerTopic.RESULT, hosts, service -> service.survey(words));
+                case "ask_check" -> askService(AnswerTopic.CHECK, hosts, service -> service.check(words.get(0)));
                 case "create_note" -> change(() -> keys.files.add(words.get(0)));
                 case "delete_local_files" -> words.forEach(file -> change(() -> keys.files.remove(file)));
                 case "confirm_deletion" -> throw new Exit(PlanBuilder.REFUSED);
-                case "ask_verify" -> changeUnit(Topic.VERIFY, hosts, service -> service.verify(words.get(0)));
-                case "ask_restart" -> changeUnit(Topic.SWITCH, hosts, DeployedService::restart);
+                case "ask_verify" -> changeUnit(AnswerTopic.VERIFY, hosts, service -> service.verify(words.get(0)));
+                case "ask_restart" -> changeUnit(AnswerTopic.SWITCH, hosts, DeployedService::restart);
                 case "ask_remove" ->
-                    changeUnit(Topic.SWITCH, hosts, service -> service.remove(Boolean.parseBoolean(words.get(0))));
-                case "ask_dismiss" -> change(() -> answer(Topic.DISMISSAL, hosts.get(0).name, dismiss()));
+                    changeUnit(
+                            AnswerTopic.SWITCH, hosts, service -> service.remove(Boolean.parseBoolean(words.get(0))));
+                case "ask_dismiss" -> change(() -> answer(AnswerTopic.DISMISSAL, hosts.get(0).name, dismiss()));
                 case "admit_service", "readmit_service" -> change(() -> admitted.addAll(words));
                 case "prepare_service" -> changeService(hosts, service -> service.hasUser = true);
                 case "install_service_certificate" ->
@@ -432,10 +433,10 @@ final class Site {
                 case "ask_deploy", "ask_rollback" -> {
                     String note = request.command().word() + " " + String.join(" ", words);
                     changeService(hosts, service -> service.pending = note);
-                    changeUnit(Topic.SWITCH, hosts, service -> switchTo(service, words.get(0)));
+                    changeUnit(AnswerTopic.SWITCH, hosts, service -> switchTo(service, words.get(0)));
                 }
                 case "ask_return" ->
-                    changeUnit(Topic.RETURN, hosts, service -> {
+                    changeUnit(AnswerTopic.RETURN, hosts, service -> {
                         service.accepted = service.accepted.filter(
                                 digest -> request.serviceOptions().secrets().isEmpty());
                         return service.change(Command.ROLLBACK, words.get(0));
@@ -505,7 +506,8 @@ final class Site {
             lock = name;
         }
 
-        private void askService(Topic topic, List<Machine> hosts, Function<DeployedService, List<String>> question) {
+        private void askService(
+                AnswerTopic topic, List<Machine> hosts, Function<DeployedService, List<String>> question) {
             assertThat(lock.isEmpty()).as("no lock").isEqualTo(request.dryRun());
             for (Machine host : hosts) {
                 List<String> facts = host.error.isEmpty()
@@ -516,7 +518,8 @@ final class Site {
         }
 
         /** The keeper completes a change whose command is interrupted. */
-        private void changeUnit(Topic topic, List<Machine> hosts, Function<DeployedService, List<String>> change) {
+        private void changeUnit(
+                AnswerTopic topic, List<Machine> hosts, Function<DeployedService, List<String>> change) {
             change(() -> askService(topic, hosts, change));
             change(() -> {});
         }
@@ -548,7 +551,7 @@ final class Site {
 
         private List<String> clients() {
             return identities.isEmpty()
-                    ? List.of(Folder.KEEPER)
+                    ? List.of(TlsDirectorySnapshot.KEEPER)
                     : identities.values().stream()
                             .flatMap(List::stream)
                             .distinct()
@@ -556,9 +559,9 @@ final class Site {
         }
 
         private void installClientCertificates(Machine host) {
-            host.certificates = identities.getOrDefault(host, List.of(Folder.KEEPER));
+            host.certificates = identities.getOrDefault(host, List.of(TlsDirectorySnapshot.KEEPER));
             assertThat(host.certificates).allMatch(name -> keys.files.contains(name + ".pem"));
-            assertThat(host.certificates.contains(Folder.KEEPER))
+            assertThat(host.certificates.contains(TlsDirectorySnapshot.KEEPER))
                     .as(
                             "whether the keeper of %s, with the layout '%s', gets the shared certificate",
                             host.name, host.layout)
@@ -623,8 +626,8 @@ final class Site {
 
         private void retireKeeper() {
             if (machines.values().stream()
-                    .noneMatch(host -> host.keeperRuns && host.certificates.contains(Folder.KEEPER))) {
-                admitted.remove(Folder.KEEPER);
+                    .noneMatch(host -> host.keeperRuns && host.certificates.contains(TlsDirectorySnapshot.KEEPER))) {
+                admitted.remove(TlsDirectorySnapshot.KEEPER);
             }
         }
 
@@ -665,7 +668,7 @@ final class Site {
         private void restartIdle(Machine host) {
             configure(host);
             if (host.state == Host.State.LISTENING) {
-                answer(Topic.SPARED, host.name, new Facts(List.of("listening")));
+                answer(AnswerTopic.SPARED, host.name, new Facts(List.of("listening")));
             } else {
                 host.boot();
             }

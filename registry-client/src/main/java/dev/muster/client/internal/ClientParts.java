@@ -2,7 +2,7 @@
 package dev.muster.client.internal;
 
 import dev.muster.client.MusterException;
-import dev.muster.client.internal.connection.Connections;
+import dev.muster.client.internal.connection.ConnectionComponents;
 import dev.muster.client.internal.session.ClientSession;
 import dev.muster.client.internal.view.WatchStream;
 import java.util.Optional;
@@ -11,7 +11,7 @@ import java.util.Optional;
  * The components of a client that are replaced when its event loop restarts after a failure: connections, session and watch stream.
  * Confined to the event loop, except for {@link #problem}.
  */
-record ClientParts(Connections connections, ClientSession session, WatchStream watchStream) {
+record ClientParts(ConnectionComponents connections, ClientSession session, WatchStream watchStream) {
     /** Copies the state that must survive a restart from the previous parts. */
     void continueFrom(ClientParts previous) {
         connections.continueFrom(previous.connections);

@@ -35,9 +35,9 @@ import dev.muster.client.internal.admin.GrpcClusterAdmin;
 import dev.muster.client.internal.admin.GrpcFleetAdmin;
 import dev.muster.client.internal.admin.GrpcHealthAdmin;
 import dev.muster.client.internal.admin.GrpcMaintenanceAdmin;
-import dev.muster.client.internal.connection.Calls;
+import dev.muster.client.internal.connection.ApplicationCalls;
 import dev.muster.client.internal.connection.ChannelFactory;
-import dev.muster.client.internal.connection.Connections;
+import dev.muster.client.internal.connection.ConnectionComponents;
 import dev.muster.client.internal.connection.NewestSslContext;
 import dev.muster.client.internal.connection.NodePool;
 import dev.muster.client.internal.connection.TokenInterceptor;
@@ -59,9 +59,9 @@ import dev.muster.client.internal.loop.RestartingLoop;
 import dev.muster.client.internal.loop.Worker;
 import dev.muster.client.internal.mapping.MessageMapper;
 import dev.muster.client.internal.mapping.UpgradeAdvice;
-import dev.muster.client.internal.registration.Claim;
 import dev.muster.client.internal.registration.GrpcRegistrations;
-import dev.muster.client.internal.routing.Times;
+import dev.muster.client.internal.registration.IncarnationClaim;
+import dev.muster.client.internal.routing.RoutingTimeouts;
 import dev.muster.client.internal.session.ClientSession;
 import dev.muster.client.internal.session.PendingWrite;
 import dev.muster.client.internal.view.DiskCache;
@@ -100,7 +100,7 @@ import org.slf4j.LoggerFactory;
  *   <li>A write goes through {@link ClientSession} to the leader.
  *   <li>A {@code MaintainedRegistration} writes the same way.
  *   <li>A linearizable lookup shares the stream of the session while it is open. Any other read goes through
- *       {@link Calls} to any node.
+ *       {@link ApplicationCalls} to any node.
  *   <li>A view is a {@link LiveView}, fed by the {@link WatchStream}.
  * </ul>
  *
@@ -127,7 +127,7 @@ public final class GrpcClient implements MusterClient {
     private final BlockingCalls blocking;
     private final Worker callbacks;
     private final Worker disk;
-    private final Calls calls;
+    private final ApplicationCalls calls;
     private final GrpcViews views;
     private final GrpcReads reads;
     private final GrpcRegistrations registrations;
@@ -176,7 +176,7 @@ public final class GrpcClient implements MusterClient {
         disk = loop.newWorker("muster-client-disk");
         diskCache =
                 options.diskCache().map(folder -> new DiskCache(folder, disk)).orElse(null);
-        calls = new Calls(loop, this::connections);
+        calls = new ApplicationCalls(loop, this::connections);
         reads = new GrpcReads(options, loop, blocking, calls, this::connections);
         registrations = new GrpcRegistrations(options, loop, blocking, this::session, random, callbacks);
         views = new GrpcViews(loop, blocking, timeout, this::watchStream);
@@ -217,7 +217,7 @@ public final class GrpcClient implements MusterClient {
                         options.token().stream()
                                 .<ClientInterceptor>map(TokenInterceptor::new)
                                 .toList()));
-        client.loop.schedule(FailureClasses.DELAY, FailureClasses::initialize);
+        client.loop.schedule(FailureClassPreloader.DELAY, FailureClassPreloader::initialize);
         certificates.ifPresent(files -> client.loop.submit(() -> client.checkRepeatedly(files)));
         return client;
     }
@@ -252,7 +252,7 @@ public final class GrpcClient implements MusterClient {
     // ---- restarts ---------------------------------------------------------------------------------------------------
 
     private ClientParts newParts(EventLoop generation) {
-        Connections connections = new Connections(options, generation, random, connector);
+        ConnectionComponents connections = new ConnectionComponents(options, generation, random, connector);
         ClientParts created = new ClientParts(
                 connections,
                 new ClientSession(connections, options, reads::lookupAtAnyNode),
@@ -292,7 +292,7 @@ public final class GrpcClient implements MusterClient {
         }
     }
 
-    private Connections connections() {
+    private ConnectionComponents connections() {
         return parts.connections();
     }
 
@@ -332,14 +332,14 @@ public final class GrpcClient implements MusterClient {
     public Registration announce(ServiceInstance instance) {
         Objects.requireNonNull(instance, "instance");
         checkOpen();
-        return registrations.announce(instance, Claim.NONE);
+        return registrations.announce(instance, IncarnationClaim.NONE);
     }
 
     @Override
     public Registration announce(ServiceInstance instance, String claim) {
         Objects.requireNonNull(instance, "instance");
         Objects.requireNonNull(claim, "claim");
-        Claim parsed = Claim.parse(claim);
+        IncarnationClaim parsed = IncarnationClaim.parse(claim);
         checkOpen();
         return registrations.announce(instance, parsed);
     }
@@ -609,7 +609,7 @@ public final class GrpcClient implements MusterClient {
         if (!isEnding) {
             Duration timeout = session().isOpen() || locks.leads()
                     ? options.requestTimeout()
-                    : Times.shorter(options.requestTimeout(), DISCONNECTED_CLOSE_TIMEOUT);
+                    : RoutingTimeouts.shorter(options.requestTimeout(), DISCONNECTED_CLOSE_TIMEOUT);
             closeDeadline = loop.nanoTime() + timeout.toNanos();
             isEnding = true;
             endSession();

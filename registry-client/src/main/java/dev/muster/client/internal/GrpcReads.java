@@ -10,8 +10,8 @@ import dev.muster.client.Moment;
 import dev.muster.client.MusterException;
 import dev.muster.client.ServiceQuery;
 import dev.muster.client.ServiceSummary;
-import dev.muster.client.internal.connection.Calls;
-import dev.muster.client.internal.connection.Connections;
+import dev.muster.client.internal.connection.ApplicationCalls;
+import dev.muster.client.internal.connection.ConnectionComponents;
 import dev.muster.client.internal.connection.UnaryCalls;
 import dev.muster.client.internal.event.EventMapper;
 import dev.muster.client.internal.loop.BlockingCalls;
@@ -21,7 +21,7 @@ import dev.muster.client.internal.loop.PendingCalls;
 import dev.muster.client.internal.loop.RestartingLoop;
 import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.mapping.MessageMapper;
-import dev.muster.client.internal.mapping.Pages;
+import dev.muster.client.internal.mapping.PagedSpliterator;
 import dev.muster.client.internal.session.PendingRead;
 import dev.muster.encoded.v1.EncodedLookupResponse;
 import dev.muster.v1.ListServicesRequest;
@@ -51,8 +51,8 @@ final class GrpcReads {
     private final ClientOptions options;
     private final RestartingLoop loop;
     private final BlockingCalls blocking;
-    private final Calls calls;
-    private final Supplier<Connections> connections;
+    private final ApplicationCalls calls;
+    private final Supplier<ConnectionComponents> connections;
     private final DecodedListCache listCache = new DecodedListCache();
 
     /** The selector warnings that were already logged. The set stays small, because there are only two different warnings. */
@@ -62,8 +62,8 @@ final class GrpcReads {
             ClientOptions options,
             RestartingLoop loop,
             BlockingCalls blocking,
-            Calls calls,
-            Supplier<Connections> connections) {
+            ApplicationCalls calls,
+            Supplier<ConnectionComponents> connections) {
         this.options = options;
         this.loop = loop;
         this.blocking = blocking;
@@ -192,7 +192,8 @@ final class GrpcReads {
                     ? page
                     : fallback.select(page, service -> allInstances(service, next));
         };
-        return Pages.stream(fetch, ListServicesResponse::getServicesList, ListServicesResponse::getNextPageToken)
+        return PagedSpliterator.stream(
+                        fetch, ListServicesResponse::getServicesList, ListServicesResponse::getNextPageToken)
                 .map(MessageMapper::summary);
     }
 

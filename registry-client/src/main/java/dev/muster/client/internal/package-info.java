@@ -34,8 +34,8 @@
  * <h2>Where to change what</h2>
  *
  * <ul>
- *   <li>When a client retries: {@code Retry}, {@code WriteAttempts}.
- *   <li>Which node a client uses, and which cluster: {@code Router}, {@code SlowNodeSearch}, {@code Times}; {@code HomeCluster}.
+ *   <li>When a client retries: {@code RetryRule}, {@code WriteAttempts}.
+ *   <li>Which node a client uses, and which cluster: {@code Router}, {@code SlowNodeSearch}, {@code RoutingTimeouts}; {@code HomeCluster}.
  * </ul>
  *
  * <h2>The Java client needs Java 17, and brings its own gRPC</h2>

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.muster.client.Registration;
 import dev.muster.client.ServiceView;
-import dev.muster.client.internal.routing.Times;
+import dev.muster.client.internal.routing.RoutingTimeouts;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -56,7 +56,7 @@ final class OverdueTest {
         done(view.ready());
         muster.loop.run(() -> {});
 
-        muster.loop.skip(Times.STALE_VIEW.minusMillis(1));
+        muster.loop.skip(RoutingTimeouts.STALE_VIEW.minusMillis(1));
         assertThat(view.problem()).isEmpty();
         assertThat(muster.client.problem()).isEmpty();
 

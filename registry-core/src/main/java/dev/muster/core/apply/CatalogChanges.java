@@ -4,7 +4,7 @@ package dev.muster.core.apply;
 import dev.muster.core.Limits;
 import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceRecord;
-import dev.muster.core.catalog.Registrations;
+import dev.muster.core.catalog.RegistrationEncoder;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.catalog.Tombstone;
 import dev.muster.core.hash.Fingerprint;
@@ -79,7 +79,7 @@ final class CatalogChanges {
     private static long change(Draft draft, Change change) {
         return switch (change.getChangeCase()) {
             case REGISTER -> {
-                Registration request = Registrations.of(change.getRegister());
+                Registration request = RegistrationEncoder.of(change.getRegister());
                 yield registerInstance(draft, RequestedInstance.of(request.getInstance()), request);
             }
             case DEREGISTER -> deregisterInstance(draft, change.getDeregister());
@@ -94,7 +94,7 @@ final class CatalogChanges {
         InstanceName key = service == null ? requested : service.key(requested.id());
         InstanceRecord current = service == null ? null : service.instance(key.id());
         long lease = LeaseChanges.resolveLease(draft, request.getLease());
-        RestoredLocks.checkNoPause(draft, key);
+        LockRestoration.checkNoPause(draft, key);
         checkFence(
                 draft,
                 key,

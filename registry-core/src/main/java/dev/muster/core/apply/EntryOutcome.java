@@ -37,7 +37,7 @@ public final class EntryOutcome {
      * Applies the commands to the state.
      *
      * @throws IOException if a command is unreadable, or the number of commands is wrong
-     * @throws UnknownLevelException if a command activates a feature level that this version does not support
+     * @throws UnsupportedFeatureLevelException if a command activates a feature level that this version does not support
      */
     public static EntryOutcome of(RegistryState initial, EncodedCommands commands) throws IOException {
         CodedInputStream in = UnsafeByteOperations.unsafeWrap(
@@ -53,7 +53,7 @@ public final class EntryOutcome {
             Command command = read(in);
             int level = command.getRaiseFeatureLevel().getLevel();
             if (level > Limits.FEATURE_LEVEL) {
-                throw new UnknownLevelException(level);
+                throw new UnsupportedFeatureLevelException(level);
             }
             Outcome outcome = Registry.apply(state, command, writer, defects::add);
             state = outcome.state();

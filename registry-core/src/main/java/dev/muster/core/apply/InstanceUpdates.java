@@ -5,7 +5,7 @@ import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.InstanceValues;
 import dev.muster.core.catalog.SystemMetadata;
 import dev.muster.core.lease.Lease;
-import dev.muster.core.maintenance.Coverage;
+import dev.muster.core.maintenance.CoverageRules;
 import dev.muster.reserved.ReservedNames;
 import dev.muster.v1.Instance;
 import dev.muster.v1.Status;
@@ -72,7 +72,7 @@ final class InstanceUpdates {
      */
     private static boolean isByOwner(Draft draft, InstanceRecord current, UpdateRequest request) {
         Lease lease = draft.leases.get(current.lease());
-        if (!draft.rules().hasOverrides() || current.lease() == 0 || Coverage.isExempt(current)) {
+        if (!draft.rules().hasOverrides() || current.lease() == 0 || CoverageRules.isExempt(current)) {
             return true;
         }
         if (lease == null || lease.session() != draft.command().getSession()) {

@@ -2,8 +2,8 @@
 package dev.muster.core.apply;
 
 import dev.muster.core.Limits;
+import dev.muster.core.LockInstanceNames;
 import dev.muster.core.LockState;
-import dev.muster.core.Locks;
 import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.lease.Lease;
@@ -36,7 +36,7 @@ final class LockChanges {
         if (draft.locks.size() >= draft.settings().getMaxLeases()) {
             throw Rejection.limit("max_leases", draft.settings().getMaxLeases(), "release locks, or raise the bound");
         }
-        InstanceName key = Locks.key(lock.name());
+        InstanceName key = LockInstanceNames.key(lock.name());
         InstanceRecord instance = CatalogChanges.newInstance(draft, key, instance(key, request));
         UndoRecord undo = draft.undoRecord(key, null);
         draft.catalog = draft.catalog.with(instance);
@@ -72,7 +72,7 @@ final class LockChanges {
                         .setProtocol("none")
                         .setHost(request.getHost().isEmpty() ? "unknown" : request.getHost())
                         .setPort(1))
-                .putMetadata(Locks.OWNER, request.getOwner())
+                .putMetadata(LockInstanceNames.OWNER, request.getOwner())
                 .build();
     }
 
@@ -134,7 +134,7 @@ final class LockChanges {
         } else if (request.getNow()) {
             draft.locks = draft.locks.without(lock.name());
             draft.emit(EventType.EVENT_TYPE_LEASE_REVOKED, "lock is granted again without waiting for its holder")
-                    .setKey(Locks.key(lock.name()))
+                    .setKey(LockInstanceNames.key(lock.name()))
                     .setIncarnation(lock.incarnation());
         }
         return CommandResult.EMPTY;
@@ -215,7 +215,7 @@ final class LockChanges {
 
     /** Whether the rules of locks apply to the instance. */
     static boolean appliesTo(Draft draft, InstanceName key) {
-        return Locks.isLock(key) && draft.base().featureLevel() >= Locks.FEATURE_LEVEL;
+        return LockInstanceNames.isLock(key) && draft.base().featureLevel() >= LockInstanceNames.FEATURE_LEVEL;
     }
 
     private static LockState stateOf(Draft draft, String name) {

@@ -8,7 +8,7 @@ import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.catalog.SystemMetadata;
 import dev.muster.core.catalog.Tombstone;
 import dev.muster.core.event.Outages;
-import dev.muster.core.maintenance.Coverage;
+import dev.muster.core.maintenance.CoverageRules;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.reserved.ReservedNames;
@@ -51,7 +51,7 @@ final class LossEvents {
 
     /** Whether this new instance can replace a lost one. */
     static boolean mayReplace(Draft draft, InstanceRecord instance) {
-        return draft.base().featureLevel() >= Outages.FEATURE_LEVEL && !Coverage.isExempt(instance);
+        return draft.base().featureLevel() >= Outages.FEATURE_LEVEL && !CoverageRules.isExempt(instance);
     }
 
     /**

@@ -5,8 +5,8 @@ import dev.muster.core.Rejection;
 import dev.muster.core.access.Resource;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
-import dev.muster.core.maintenance.Headroom;
 import dev.muster.core.maintenance.MaintenanceCoverage;
+import dev.muster.core.maintenance.MinimumServingCheck;
 import dev.muster.core.maintenance.Scope;
 import dev.muster.v1.MaintenanceRecord;
 import dev.muster.v1.Permission;
@@ -43,7 +43,8 @@ final class MaintenanceGuard {
         if (request.getKeep() == 0) {
             return;
         }
-        Headroom headroom = new Headroom(draft.leases, draft.maintenance, extent, request.getKeep());
+        MinimumServingCheck headroom =
+                new MinimumServingCheck(draft.leases, draft.maintenance, extent, request.getKeep());
         for (ServiceEntry service : extent.services(draft.catalog)) {
             if (headroom.isLacking(service)
                     && !request.getMayEmptyList().contains(service.name().toString())) {

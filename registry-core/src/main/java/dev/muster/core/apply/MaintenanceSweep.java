@@ -3,7 +3,7 @@ package dev.muster.core.apply;
 
 import dev.muster.core.Limits;
 import dev.muster.core.catalog.InstanceRecord;
-import dev.muster.core.maintenance.Coverage;
+import dev.muster.core.maintenance.CoverageRules;
 import dev.muster.core.maintenance.MaintenanceCoverage;
 import dev.muster.core.maintenance.Scope;
 import dev.muster.core.name.InstanceName;
@@ -34,7 +34,8 @@ final class MaintenanceSweep {
         this.scope = Scope.of(entry.getRecord().getScope());
         this.extent = MaintenanceCoverage.of(scope, List.of(), entry.getCoversWorkers());
         this.cause = "maintenance of " + scope + (entry.getEnded() ? " has ended" : " has started");
-        this.position = entry.getPosition().getId().isEmpty() ? Coverage.START : InstanceName.of(entry.getPosition());
+        this.position =
+                entry.getPosition().getId().isEmpty() ? CoverageRules.START : InstanceName.of(entry.getPosition());
     }
 
     /** Applies the start or the end of this maintenance to the next batch of instances. Does nothing if all instances were processed. */
@@ -42,7 +43,7 @@ final class MaintenanceSweep {
         if (entry.hasPosition()) {
             MaintenanceSweep sweep = new MaintenanceSweep(draft, entry);
             Scope searched = entry.getCoversWorkers() ? new Scope("", sweep.scope.service(), "") : sweep.scope;
-            boolean done = Coverage.visit(draft.catalog, searched, sweep.position, sweep::visit);
+            boolean done = CoverageRules.visit(draft.catalog, searched, sweep.position, sweep::visit);
             MaintenanceEntry.Builder next = entry.toBuilder();
             draft.maintenance = draft.maintenance.with(
                     (done ? next.clearPosition() : next.setPosition(sweep.position.toProto())).build());

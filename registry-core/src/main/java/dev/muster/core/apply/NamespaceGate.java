@@ -62,7 +62,7 @@ final class NamespaceGate {
             long growth = growth(draft, namespace);
             if (growth > 0) {
                 boolean isAlone = draft.catalog.heapBytes() - size <= quota.modestGrowthBytes()
-                        && !Leaks.hasEmptyLeases(draft, quota);
+                        && !PrincipalLeakDetector.hasEmptyLeases(draft, quota);
                 if (isAlone || growth > quota.modestGrowthBytes()) {
                     return Allowance.QUOTA;
                 }

@@ -6,7 +6,7 @@ import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.catalog.SystemMetadata;
 import dev.muster.core.event.Outage;
 import dev.muster.core.event.Outages;
-import dev.muster.core.maintenance.Coverage;
+import dev.muster.core.maintenance.CoverageRules;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.v1.EventType;
@@ -71,11 +71,11 @@ final class OutageChanges {
         }
         ServiceEntry service = draft.catalog.service(key.service());
         // Require a tombstone: a keeper's report can be about an instance that is still registered, or never was.
-        if (service == null || service.tombstone(key.id()) == null || Coverage.isExempt(service.namespace())) {
+        if (service == null || service.tombstone(key.id()) == null || CoverageRules.isExempt(service.namespace())) {
             return false;
         }
         InstanceRecord removed = event.pastInstance();
-        boolean isOwnLoss = event.isLoss() && (removed == null || !Coverage.isExempt(removed));
+        boolean isOwnLoss = event.isLoss() && (removed == null || !CoverageRules.isExempt(removed));
         return isOwnLoss
                 ? !servesItself.computeIfAbsent(key.service(), name -> hasOwnServing(service))
                 : service.serving() == 0 && draft.outages.of(key.service()) == null;
@@ -101,7 +101,7 @@ final class OutageChanges {
     private static boolean hasOwnServing(ServiceEntry service) {
         if (service.serving() > 0) {
             for (InstanceRecord instance : service.unordered()) {
-                if (instance.serving() && !Coverage.isExempt(instance)) {
+                if (instance.serving() && !CoverageRules.isExempt(instance)) {
                     return true;
                 }
             }
@@ -124,7 +124,7 @@ final class OutageChanges {
         InstanceRecord instance = draft.catalog.instance(key);
         return instance != null
                 && instance.serving()
-                && (!Coverage.isExempt(instance)
+                && (!CoverageRules.isExempt(instance)
                         || SystemMetadata.isCopy(outage.toEvent().getPast().getInstance())
                         || outage.isDeparture());
     }

@@ -6,7 +6,7 @@ import dev.muster.core.Quota;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceRecord;
-import dev.muster.core.catalog.Registrations;
+import dev.muster.core.catalog.RegistrationEncoder;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.catalog.SystemMetadata;
 import dev.muster.core.name.InstanceName;
@@ -66,7 +66,7 @@ final class QuotaGate {
             Allowance allowance = allowance(draft.base(), draft.command());
             if (allowance == Allowance.QUOTA) {
                 allowance = NamespaceGate.allowanceForGrowth(draft, quota);
-            } else if (Leaks.grows(draft, quota)) {
+            } else if (PrincipalLeakDetector.grows(draft, quota)) {
                 allowance = Allowance.EIGHTH_RESERVE;
             }
             if (used > allowance.limit(quota)) {
@@ -86,7 +86,7 @@ final class QuotaGate {
         }
         return switch (allowance) {
             case QUOTA -> NamespaceGate.describeGrowth(draft) + "; " + remove;
-            case EIGHTH_RESERVE -> Leaks.advice(draft);
+            case EIGHTH_RESERVE -> PrincipalLeakDetector.advice(draft);
             default -> "remove what has grown ('muster quota get --by namespace' shows it)";
         };
     }
@@ -151,7 +151,7 @@ final class QuotaGate {
 
     private static Allowance allowance(RegistryState state, Change change) {
         return switch (change.getChangeCase()) {
-            case REGISTER -> allowance(state, Registrations.of(change.getRegister()));
+            case REGISTER -> allowance(state, RegistrationEncoder.of(change.getRegister()));
             case UPDATE -> allowance(state, change.getUpdate());
             case DEREGISTER, CHANGE_NOT_SET -> Allowance.UNLIMITED;
         };

@@ -54,9 +54,9 @@ final class Restoration {
         if (base.featureLevel() < FeatureLevels.FAIR_LOCKS) {
             draft.emit(EventType.EVENT_TYPE_RESTORED, cause);
         } else {
-            int locks = RestoredLocks.endAll(draft);
+            int locks = LockRestoration.endAll(draft);
             endUnusedLeases(draft);
-            Renumbering.apply(draft);
+            RevisionRenumberer.apply(draft);
             draft.emit(EventType.EVENT_TYPE_RESTORED, cause + "; locks: " + locks + clockWarning(base, timeMillis))
                     .setRestore(Restore.newBuilder()
                             .setEpochOrdinal(first.ordinal())
@@ -64,11 +64,11 @@ final class Restoration {
                             .setBackupEpochOrdinal(base.epochOrdinal())
                             .setBackupRevision(base.revision())
                             .build());
-            RestoredLocks.pause(draft, genesis.getLockPauseMillis());
+            LockRestoration.pause(draft, genesis.getLockPauseMillis());
         }
         KeyspaceChanges.allSessionsEnded(draft, "their session ended with its epoch");
         if (draft.rules().keyspaces().hasLifeCycle()) {
-            RestoredKeyspaces.continueAll(draft, genesis.getEpochId());
+            KeyspaceRestoration.continueAll(draft, genesis.getEpochId());
         }
     }
 

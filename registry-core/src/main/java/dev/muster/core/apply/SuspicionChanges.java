@@ -6,8 +6,8 @@ import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.catalog.Suspects;
 import dev.muster.core.catalog.SystemMetadata;
-import dev.muster.core.maintenance.Coverage;
-import dev.muster.core.maintenance.Reliability;
+import dev.muster.core.maintenance.CoverageRules;
+import dev.muster.core.maintenance.InstanceReliability;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.core.session.Session;
@@ -61,7 +61,7 @@ final class SuspicionChanges {
     private static boolean maySuspect(Draft draft, InstanceRecord instance) {
         Suspects suspects = draft.catalog.suspects();
         return instance.serving()
-                && !Coverage.isExempt(instance)
+                && !CoverageRules.isExempt(instance)
                 && suspects.size() < Suspects.MAX
                 && suspects.of(instance.service()).size() + 1 <= serving(draft, instance.service()) - 1
                 && hasReliableInstanceBesides(draft, instance);
@@ -116,7 +116,7 @@ final class SuspicionChanges {
         for (InstanceRecord other : service == null ? List.<InstanceRecord>of() : service.unordered()) {
             if (other.serving() && !other.id().equals(suspect.id())) {
                 // A mirrored copy does not count, because it is not offered to other sites.
-                if (Reliability.isReliable(other, draft.leases) && !SystemMetadata.isCopy(other.toInstance())) {
+                if (InstanceReliability.isReliable(other, draft.leases) && !SystemMetadata.isCopy(other.toInstance())) {
                     return true;
                 }
                 if (++examined == MAX_EXAMINED) {

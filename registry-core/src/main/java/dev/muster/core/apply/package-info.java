@@ -16,14 +16,14 @@
  * <ul>
  *   <li>What a request may contain: {@code Validation}, {@code Limits}.
  *   <li>What a command does: {@code Registry#execute} and the {@code ...Changes} classes.
- *   <li>Selectors: {@code MetadataSelector}; {@code Selection} in a node, {@code InstanceSelector} and
+ *   <li>Selectors: {@code MetadataSelector}; {@code InstanceSelectorFilter} in a node, {@code InstanceSelector} and
  *       {@code SelectorFallback} in the client; {@code selector} in Python and Node.js. All pass
  *       {@code proto/src/test/resources/selector-cases.json}.
- *   <li>Maintenance, and who may overwrite what: {@code MaintenanceChanges}, {@code Headroom}, {@code InstanceUpdates},
+ *   <li>Maintenance, and who may overwrite what: {@code MaintenanceChanges}, {@code MinimumServingCheck}, {@code InstanceUpdates},
  *       {@code LayeredInstance}.
- *   <li>When another instance serves: {@code Reliability} in the core, {@code ServiceInstance#takesCalls} in clients.
+ *   <li>When another instance serves: {@code InstanceReliability} in the core, {@code ServiceInstance#takesCalls} in clients.
  *   <li>Errors: {@code Rejection}, {@code ErrorStatus}.
- *   <li>What programs read from errors and events: a field in the schema, and {@code Details}; never the text.
+ *   <li>What programs read from errors and events: a field in the schema, and {@code EventAndErrorDetails}; never the text.
  *   <li>Events, metrics: {@code core.apply.Draft#emit}, {@code EventFilter}; {@code NodeMetrics}, {@code ServicesPage}.
  * </ul>
  */

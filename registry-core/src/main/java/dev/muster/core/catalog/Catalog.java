@@ -34,7 +34,7 @@ public final class Catalog {
     private final OrderedMap<ServiceName, ServiceEntry> services;
     private final LeaseIndex byLease;
     private final Suspects suspects;
-    private final OrderedMap<Removal, Removal> removals;
+    private final OrderedMap<TombstoneSortKey, TombstoneSortKey> removals;
     private final int instanceCount;
     private final long compactedRevision;
     private final long serviceSum;
@@ -48,7 +48,7 @@ public final class Catalog {
             OrderedMap<ServiceName, ServiceEntry> services,
             LeaseIndex byLease,
             Suspects suspects,
-            OrderedMap<Removal, Removal> removals,
+            OrderedMap<TombstoneSortKey, TombstoneSortKey> removals,
             int instanceCount,
             long compactedRevision,
             long serviceSum,
@@ -221,7 +221,7 @@ public final class Catalog {
                 before.with(instance, replaced, forgotten),
                 byLease.with(instance, replaced),
                 suspects.without(replaced).with(instance),
-                forgotten == null ? removals : removals.remove(new Removal(forgotten.revision(), key)),
+                forgotten == null ? removals : removals.remove(new TombstoneSortKey(forgotten.revision(), key)),
                 instanceCount + (replaced == null ? 1 : 0),
                 instanceSum + instance.fingerprint() - (replaced == null ? 0 : replaced.fingerprint()),
                 tombstoneSum - (forgotten == null ? 0 : before.fingerprint(forgotten)));
@@ -240,7 +240,7 @@ public final class Catalog {
         if (removed == null) {
             throw new IllegalStateException("no instance " + key + " to remove");
         }
-        Removal removal = new Removal(revision, before.key(key.id()));
+        TombstoneSortKey removal = new TombstoneSortKey(revision, before.key(key.id()));
         Tombstone tombstone = Tombstone.of(removed, revision, remembers);
         return with(
                 before,
@@ -259,7 +259,7 @@ public final class Catalog {
         if (before.instance(tombstone.id()) != null || before.tombstone(tombstone.id()) != null) {
             throw new IllegalStateException("an instance or tombstone " + before.key(tombstone.id()) + " is there");
         }
-        Removal removal = new Removal(tombstone.revision(), before.key(tombstone.id()));
+        TombstoneSortKey removal = new TombstoneSortKey(tombstone.revision(), before.key(tombstone.id()));
         return with(
                 before,
                 before.with(tombstone),
@@ -317,7 +317,7 @@ public final class Catalog {
             return this;
         }
         Catalog rest = this;
-        Removal oldest = removals.first();
+        TombstoneSortKey oldest = removals.first();
         while (oldest != null && rest.removals.size() > maxTombstones) {
             rest = rest.evictTombstone(oldest);
             oldest = rest.removals.first();
@@ -345,7 +345,7 @@ public final class Catalog {
                 compactedRevision);
     }
 
-    private Catalog evictTombstone(Removal oldest) {
+    private Catalog evictTombstone(TombstoneSortKey oldest) {
         ServiceEntry before = services.get(oldest.key().service());
         Tombstone tombstone =
                 before == null ? null : before.tombstone(oldest.key().id());
@@ -375,7 +375,7 @@ public final class Catalog {
             ServiceEntry after,
             LeaseIndex byLease,
             Suspects suspects,
-            OrderedMap<Removal, Removal> removals,
+            OrderedMap<TombstoneSortKey, TombstoneSortKey> removals,
             int instanceCount,
             long instanceSum,
             long tombstoneSum) {

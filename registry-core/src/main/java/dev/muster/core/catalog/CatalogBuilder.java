@@ -44,7 +44,7 @@ public final class CatalogBuilder {
             buffer = new byte[2 * encoded.size()];
         }
         encoded.copyTo(buffer, 0);
-        InstanceFields fields = InstanceFields.of(buffer, 0, encoded.size());
+        ScannedInstance fields = ScannedInstance.of(buffer, 0, encoded.size());
         ServiceName name = lastServiceName;
         if (name == null || !fields.belongsTo(encodedServiceName)) {
             name = fields.service();
@@ -55,7 +55,7 @@ public final class CatalogBuilder {
         return new InstanceRecord(new InstanceName(name, fields.id()), fields, common(fields));
     }
 
-    private byte[] common(InstanceFields fields) {
+    private byte[] common(ScannedInstance fields) {
         for (byte[] known : commonParts) {
             if (fields.hasCommon(known)) {
                 return known;

@@ -53,7 +53,7 @@ public final class InstanceRecord {
     private final long fingerprint;
 
     /** Creates the record from the scanned fields. The array of the common part may be shared with other records. */
-    InstanceRecord(InstanceName key, InstanceFields fields, byte[] common) {
+    InstanceRecord(InstanceName key, ScannedInstance fields, byte[] common) {
         this.key = key;
         this.status = (byte) fields.status();
         Overrides overrides = fields.overrides();
@@ -104,7 +104,7 @@ public final class InstanceRecord {
     /** Reads the instance from the offset to the end of the array. */
     static InstanceRecord read(InstanceName key, byte[] bytes, int from, @Nullable InstanceRecord similar) {
         try {
-            InstanceFields fields = InstanceFields.of(bytes, from, bytes.length);
+            ScannedInstance fields = ScannedInstance.of(bytes, from, bytes.length);
             return similar != null && fields.hasCommon(similar.common)
                     ? new InstanceRecord(key, fields, similar.common)
                     : new InstanceRecord(key, fields, fields.common());

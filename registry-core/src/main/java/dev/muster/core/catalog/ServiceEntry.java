@@ -38,7 +38,7 @@ public final class ServiceEntry {
     private final long revision;
     private final OrderedMap<String, InstanceRecord> instances;
     private final OrderedMap<String, Tombstone> tombstones;
-    private final OrderedMap<Removal, Tombstone> removals;
+    private final OrderedMap<TombstoneSortKey, Tombstone> removals;
     private final int serving;
     private final int leased;
     private final long instanceBytes;
@@ -60,7 +60,7 @@ public final class ServiceEntry {
             long revision,
             OrderedMap<String, InstanceRecord> instances,
             OrderedMap<String, Tombstone> tombstones,
-            OrderedMap<Removal, Tombstone> removals,
+            OrderedMap<TombstoneSortKey, Tombstone> removals,
             int serving,
             int leased,
             long instanceBytes,
@@ -245,8 +245,8 @@ public final class ServiceEntry {
      */
     public Iterable<Tombstone> removedSince(long revision) {
         return revision == Long.MAX_VALUE
-                ? OrderedMap.<Removal, Tombstone>empty().values()
-                : removals.valuesFrom(Removal.after(revision));
+                ? OrderedMap.<TombstoneSortKey, Tombstone>empty().values()
+                : removals.valuesFrom(TombstoneSortKey.after(revision));
     }
 
     /**
@@ -317,7 +317,7 @@ public final class ServiceEntry {
                 Math.max(revision, tombstone.revision()),
                 instances,
                 tombstones.put(tombstone.id(), tombstone),
-                removals.put(new Removal(tombstone.revision(), key(tombstone.id())), tombstone),
+                removals.put(new TombstoneSortKey(tombstone.revision(), key(tombstone.id())), tombstone),
                 serving,
                 leased,
                 instanceBytes,
@@ -333,7 +333,7 @@ public final class ServiceEntry {
                 revision,
                 instances,
                 tombstones.remove(tombstone.id()),
-                removals.remove(new Removal(tombstone.revision(), key(tombstone.id()))),
+                removals.remove(new TombstoneSortKey(tombstone.revision(), key(tombstone.id()))),
                 serving,
                 leased,
                 instanceBytes,

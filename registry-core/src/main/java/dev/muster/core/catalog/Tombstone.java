@@ -27,7 +27,7 @@ public record Tombstone(String id, long incarnation, long revision, ByteString o
         return overridden.isEmpty() ? null : InstanceRecord.read(key, overridden.toByteArray(), 0, null);
     }
 
-    /** The heap that the tombstone takes. It is in three maps, two of which have a {@link Removal} with its own key. */
+    /** The heap that the tombstone takes. It is in three maps, two of which have a {@link TombstoneSortKey} with its own key. */
     int heapBytes() {
         int kept = overridden.isEmpty() ? 0 : HeapBytes.bytes(overridden.size());
         return 40 + 3 * HeapBytes.MAP_ENTRY + 2 * (48 + HeapBytes.name(id)) + kept;

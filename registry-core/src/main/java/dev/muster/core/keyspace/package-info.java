@@ -9,7 +9,7 @@
  *
  * <p>After a restore {@code core.keyspace.Keyspace#recover} closes the keyspaces without an epoch field until
  * {@code KeyspaceLifeCycle#resume}. A keyspace with a rate stays below its {@code Ceiling}, which depends only on the leader's time
- * stamp, so all backups agree on it. {@code RestoredKeyspaces#continueAll} moves the high-water mark to the value that the ceiling will
+ * stamp, so all backups agree on it. {@code KeyspaceRestoration#continueAll} moves the high-water mark to the value that the ceiling will
  * have 5 s later. The ceiling itself stays, so the next restore is safe, too. No change lowers a mark or a ceiling.
  *
  * <p>CLI commands and the console derive warnings about keyspaces from the request that lists them, which checks permissions. The

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.lease;
 
-import dev.muster.core.collect.Counts;
+import dev.muster.core.collect.NameMultiset;
 import dev.muster.core.collect.OrderedMap;
 import dev.muster.core.hash.Fingerprint;
 import org.jspecify.annotations.Nullable;
@@ -16,14 +16,14 @@ public final class Leases {
             OrderedMap.rankedBy(Long::longValue),
             OrderedMap.rankedBy(Long::longValue),
             OrderedMap.rankedBy(Long::longValue),
-            Counts.EMPTY,
+            NameMultiset.EMPTY,
             0,
             0);
 
     private final OrderedMap<Long, Lease> leases;
     private final OrderedMap<Long, Lease> held;
     private final OrderedMap<Long, EndedLease> ended;
-    private final Counts owners;
+    private final NameMultiset owners;
     private final long sum;
     private final long heapBytes;
 
@@ -31,7 +31,7 @@ public final class Leases {
             OrderedMap<Long, Lease> leases,
             OrderedMap<Long, Lease> held,
             OrderedMap<Long, EndedLease> ended,
-            Counts owners,
+            NameMultiset owners,
             long sum,
             long heapBytes) {
         this.leases = leases;

@@ -1,23 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.lock;
 
-import dev.muster.core.collect.Counts;
+import dev.muster.core.collect.NameMultiset;
 import dev.muster.core.collect.OrderedMap;
 import dev.muster.core.hash.Fingerprint;
 import org.jspecify.annotations.Nullable;
 
 /** All holds on locks, and the budget for their events. The catalog contains the instances of the locks. Immutable. */
 public final class LockHolds {
-    private static final LockHolds EMPTY = new LockHolds(OrderedMap.empty(), Counts.EMPTY, 0, 0, EventBudget.full());
+    private static final LockHolds EMPTY =
+            new LockHolds(OrderedMap.empty(), NameMultiset.EMPTY, 0, 0, EventBudget.full());
 
     private final OrderedMap<String, LockHold> holds;
-    private final Counts identities;
+    private final NameMultiset identities;
     private final long sum;
     private final long heapBytes;
     private final EventBudget budget;
 
     private LockHolds(
-            OrderedMap<String, LockHold> holds, Counts identities, long sum, long heapBytes, EventBudget budget) {
+            OrderedMap<String, LockHold> holds, NameMultiset identities, long sum, long heapBytes, EventBudget budget) {
         this.holds = holds;
         this.identities = identities;
         this.sum = sum;

@@ -58,7 +58,7 @@ public record MaintenanceCoverage(Scope scope, List<String> hosts, boolean withW
 
     /** Whether this maintenance covers the instance, which must belong to one of its {@link #services}. */
     public boolean covers(InstanceRecord instance) {
-        return (scope.isHost() ? isAtHost(instance) : hasId(instance)) && !Coverage.isExempt(instance);
+        return (scope.isHost() ? isAtHost(instance) : hasId(instance)) && !CoverageRules.isExempt(instance);
     }
 
     private boolean isAtHost(InstanceRecord instance) {
@@ -73,6 +73,6 @@ public record MaintenanceCoverage(Scope scope, List<String> hosts, boolean withW
     private boolean hasId(InstanceRecord instance) {
         return scope.id().isEmpty()
                 || scope.id().equals(instance.id())
-                || (withWorkers && scope.id().equals(Coverage.serverId(instance)));
+                || (withWorkers && scope.id().equals(CoverageRules.serverId(instance)));
     }
 }

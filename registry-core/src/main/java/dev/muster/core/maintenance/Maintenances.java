@@ -97,7 +97,7 @@ public final class Maintenances {
     /** Returns the narrowest maintenance that covers the instance. */
     public @Nullable MaintenanceRecord covering(InstanceRecord instance) {
         MaintenanceRecord found = isEmpty() ? null : around(instance);
-        return found == null || Coverage.isExempt(instance) ? null : found;
+        return found == null || CoverageRules.isExempt(instance) ? null : found;
     }
 
     /** Returns the narrowest maintenance whose scope contains the instance, even if the instance is exempt from maintenance. */
@@ -111,7 +111,7 @@ public final class Maintenances {
      * otherwise null.
      */
     public @Nullable MaintenanceRecord ofServer(InstanceRecord worker) {
-        String id = Coverage.serverId(worker);
+        String id = CoverageRules.serverId(worker);
         MaintenanceEntry entry = id.equals(worker.id()) ? null : entries.get(new Scope("", worker.service(), id));
         return entry == null || entry.getEnded() || !entry.getCoversWorkers() ? null : entry.getRecord();
     }

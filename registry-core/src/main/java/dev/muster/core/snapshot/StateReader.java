@@ -103,7 +103,7 @@ final class StateReader implements FrameReader.Sink {
             case SERVICES -> add(ServiceRecord.parseFrom(record));
             case BUDGETS -> add(BudgetRecord.parseFrom(record));
             case EVENTS -> addEvent(record);
-            case KEYSPACES -> keyspaces = keyspaces.with(KeyspaceRecords.read(KeyspaceRecord.parseFrom(record)));
+            case KEYSPACES -> keyspaces = keyspaces.with(KeyspaceRecordMapper.read(KeyspaceRecord.parseFrom(record)));
             case KEY_RANGES -> add(KeyRangeRecord.parseFrom(record));
             case PAIRS -> add(PairRecord.parseFrom(record));
             case ROLES -> access = access.with(AccessRole.parseFrom(record));

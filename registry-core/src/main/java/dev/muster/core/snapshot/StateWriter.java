@@ -159,10 +159,10 @@ final class StateWriter {
 
     private void writeKeyspaces() throws IOException {
         for (Keyspace keyspace : state.keyspaces().all()) {
-            out.write(SnapshotSection.KEYSPACES, KeyspaceRecords.write(keyspace));
+            out.write(SnapshotSection.KEYSPACES, KeyspaceRecordMapper.write(keyspace));
         }
         for (Keyspace keyspace : state.keyspaces().retired()) {
-            out.write(SnapshotSection.KEYSPACES, KeyspaceRecords.write(keyspace));
+            out.write(SnapshotSection.KEYSPACES, KeyspaceRecordMapper.write(keyspace));
         }
         for (Keyspace keyspace : state.keyspaces().all()) {
             for (KeyRange range : keyspace.held()) {

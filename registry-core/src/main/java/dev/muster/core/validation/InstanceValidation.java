@@ -28,9 +28,9 @@ public final class InstanceValidation {
                         instance.unknownField(),
                         instance.hasOverrides() && !rules.hasOverrides() ? Instance.OVERRIDES_FIELD_NUMBER : 0),
                 "instance");
-        rules.rejectUnknownField(instance.key().unknownField(), KeyFields.OF_INSTANCE.key());
+        rules.rejectUnknownField(instance.key().unknownField(), InstanceKeyFieldPaths.OF_INSTANCE.key());
         rules.key(
-                KeyFields.OF_INSTANCE,
+                InstanceKeyFieldPaths.OF_INSTANCE,
                 instance.key().namespace(),
                 instance.key().service(),
                 instance.key().id());

@@ -3,7 +3,7 @@ package dev.muster.core.validation;
 
 import dev.muster.core.Limits;
 import dev.muster.core.Rejection;
-import dev.muster.core.maintenance.Coverage;
+import dev.muster.core.maintenance.CoverageRules;
 import dev.muster.core.maintenance.Maintenances;
 import dev.muster.v1.EndMaintenanceRequest;
 import dev.muster.v1.ListMaintenanceRequest;
@@ -123,7 +123,7 @@ public final class MaintenanceValidation {
         if (!scope.getId().isEmpty()) {
             rules.instanceId("id", scope.getId());
         }
-        if (Coverage.isExempt(scope.getNamespace())) {
+        if (CoverageRules.isExempt(scope.getNamespace())) {
             throw Rejection.invalid(
                     "namespace", scope.getNamespace(), "another one, since maintenance never covers muster and locks");
         }

@@ -4,7 +4,7 @@ package dev.muster.core.validation;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.MessageOrBuilder;
 import dev.muster.core.Limits;
-import dev.muster.core.Locks;
+import dev.muster.core.LockInstanceNames;
 import dev.muster.core.NamespaceShares;
 import dev.muster.core.Quota;
 import dev.muster.core.Rejection;
@@ -371,7 +371,7 @@ public final class Validation {
         rejectUnknownFields(command, "command");
         int required = switch (command.getOpCase()) {
             case SWEEP_LEASES, CHANGE_ACCESS -> 2;
-            case ACQUIRE_LOCK, KEEP_LOCK, RELEASE_LOCK, REVOKE_LOCK, COUNT_DOWN_LOCK -> Locks.FEATURE_LEVEL;
+            case ACQUIRE_LOCK, KEEP_LOCK, RELEASE_LOCK, REVOKE_LOCK, COUNT_DOWN_LOCK -> LockInstanceNames.FEATURE_LEVEL;
             case MARK_DOWN, ACKNOWLEDGE_LOSSES -> 4;
             case CHANGE_KEYSPACE -> Keyspaces.FEATURE_LEVEL;
             case SUSPECT_SESSION, CLEAR_SUSPICION -> Suspects.FEATURE_LEVEL;
@@ -546,11 +546,11 @@ public final class Validation {
     }
 
     void key(InstanceKey key) {
-        rejectUnknownFields(key, KeyFields.OF_REQUEST.key());
-        key(KeyFields.OF_REQUEST, key.getNamespace(), key.getService(), key.getId());
+        rejectUnknownFields(key, InstanceKeyFieldPaths.OF_REQUEST.key());
+        key(InstanceKeyFieldPaths.OF_REQUEST, key.getNamespace(), key.getService(), key.getId());
     }
 
-    void key(KeyFields fields, String namespace, String service, String id) {
+    void key(InstanceKeyFieldPaths fields, String namespace, String service, String id) {
         if (!namespace.isEmpty()) {
             TextRules.checkName(fields.namespace(), namespace, Limits.MAX_NAME_CHARS);
         }

@@ -5,9 +5,9 @@ import com.google.protobuf.ByteString;
 import dev.muster.core.snapshot.SnapshotCodec;
 import dev.muster.memory.MemoryBudget;
 import dev.muster.server.replica.AppliedEntry;
-import dev.muster.server.replica.LocatedState;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaException;
+import dev.muster.server.replica.StateAtLogPosition;
 import dev.muster.v1.Error;
 import dev.muster.v1.FollowBackupResponse;
 import dev.muster.v1.FollowedEntry;
@@ -72,7 +72,7 @@ public final class FollowStream {
 
     private void step() throws IOException {
         Error dismissal = end;
-        LocatedState now = replica.located();
+        StateAtLogPosition now = replica.located();
         List<AppliedEntry> next = tail.entriesAbove(index, FRAME_BYTES);
         if (next == null || !isContinuous(now, next)) {
             sendSnapshot();
@@ -91,7 +91,7 @@ public final class FollowStream {
     }
 
     /** Whether the next entries, or the current state if there are none, continue the state of the client. */
-    private boolean isContinuous(LocatedState now, List<AppliedEntry> next) {
+    private boolean isContinuous(StateAtLogPosition now, List<AppliedEntry> next) {
         return next.isEmpty()
                 ? now.index() <= index || now.state().chain() == chain
                 : next.get(0).chainBefore() == chain;
@@ -107,7 +107,7 @@ public final class FollowStream {
     }
 
     private void sendSnapshot() throws IOException {
-        LocatedState snapshot = replica.located();
+        StateAtLogPosition snapshot = replica.located();
         MemoryBudget.Share held = client.holdState();
         try (held;
                 ChunkedOutput out = new ChunkedOutput(chunk -> send(FollowBackupResponse.newBuilder()
@@ -124,7 +124,7 @@ public final class FollowStream {
         send(frame(snapshot).setBaseEnds(true));
     }
 
-    private void sendEntries(LocatedState now, List<AppliedEntry> entries) throws IOException {
+    private void sendEntries(StateAtLogPosition now, List<AppliedEntry> entries) throws IOException {
         FollowBackupResponse.Builder frame = FollowBackupResponse.newBuilder();
         for (AppliedEntry entry : entries) {
             frame.addEntries(FollowedEntry.newBuilder()
@@ -138,7 +138,7 @@ public final class FollowStream {
         send(frame.mergeFrom(frame(now).build()));
     }
 
-    private FollowBackupResponse.Builder frame(LocatedState now) {
+    private FollowBackupResponse.Builder frame(StateAtLogPosition now) {
         return FollowBackupResponse.newBuilder()
                 .setHeader(now.state().header(-1))
                 .setResumeToken(FollowToken.of(now.state(), index, chain).encode());

@@ -7,7 +7,7 @@ import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.maintenance.Maintenances;
 import dev.muster.core.name.ServiceName;
-import dev.muster.response.Elements;
+import dev.muster.response.ListElements;
 import dev.muster.response.ListMessage;
 import dev.muster.response.Payload;
 import dev.muster.server.history.EventHistory;
@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Finds the events that explain the result of a lookup, as far as the caller may see them. {@link ServiceHistory} draws the
+ * Finds the events that explain the result of a lookup, as far as the caller may see them. {@link InstanceStateExplainer} draws the
  * conclusions. Immutable.
  *
  * @param state the state that the lookup reads
@@ -61,19 +61,20 @@ public record Explainer(EventHistory history, RegistryState state, LookupRequest
                                     byLease(anyExpired, EventType.EVENT_TYPE_KEEPER_LOST),
                                     (holds, lostKeepers) -> answer(
                                             header,
-                                            new ServiceHistory(events, holds, lostKeepers),
+                                            new InstanceStateExplainer(events, holds, lostKeepers),
                                             registered,
                                             events));
                 });
     }
 
-    private Payload answer(Header header, ServiceHistory past, List<InstanceRecord> registered, List<Event> events) {
+    private Payload answer(
+            Header header, InstanceStateExplainer past, List<InstanceRecord> registered, List<Event> events) {
         ExplainResponse.Builder head = ExplainResponse.newBuilder().setHeader(header);
         List<Explanation> explanations = past.of(registered, state::isHeld, request.getId());
         if (request.getLimit() != 0 && request.getId().isEmpty()) {
             int all = explanations.size();
             int limit = (int) Math.min(all, Integer.toUnsignedLong(request.getLimit()));
-            ServiceHistory.Selection worst = past.worst(registered, state::isHeld, limit);
+            InstanceStateExplainer.Selection worst = past.worst(registered, state::isHeld, limit);
             explanations = worst.explanations();
             head.setOmitted(all - limit).setOmittedInLookup(worst.omittedInLookup());
         }
@@ -92,7 +93,7 @@ public record Explainer(EventHistory history, RegistryState state, LookupRequest
         return new ListMessage(
                 head.build(),
                 ExplainResponse.INSTANCES_FIELD_NUMBER,
-                Elements.of(
+                ListElements.of(
                         Lists.transform(
                                 explanations,
                                 each -> probes.addTo(

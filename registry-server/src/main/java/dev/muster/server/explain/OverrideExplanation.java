@@ -30,7 +30,7 @@ final class OverrideExplanation {
             String remark = SystemMetadata.isChecked(explanation.getInstance())
                     ? ", which its check does not change meanwhile"
                     : "";
-            text.add("its own status is " + ServiceHistory.name(overrides.getOwnStatus()) + remark);
+            text.add("its own status is " + InstanceStateExplainer.name(overrides.getOwnStatus()) + remark);
         }
         if (overrides.hasOwnWeight()) {
             text.add("an operator has changed its weight from " + overrides.getOwnWeight() + " to "

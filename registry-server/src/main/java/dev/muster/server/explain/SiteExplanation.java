@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.explain;
 
-import dev.muster.config.site.Mirrors;
+import dev.muster.config.site.MirrorNames;
 import dev.muster.config.site.SiteReport;
 import dev.muster.config.site.SiteState;
 import dev.muster.config.system.SystemNames;
-import dev.muster.core.Locks;
+import dev.muster.core.LockInstanceNames;
 import dev.muster.core.RegistryState;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
@@ -15,10 +15,10 @@ import java.util.Optional;
 
 /** Adds the site of origin and the freshness of the copy to the explanation of a mirrored instance. Immutable. */
 record SiteExplanation(RegistryState state) {
-    private static final ServiceName REPORTS = new ServiceName(SystemNames.NAMESPACE, Mirrors.SITES);
+    private static final ServiceName REPORTS = new ServiceName(SystemNames.NAMESPACE, MirrorNames.SITES);
 
     Explanation addTo(Explanation explanation) {
-        Optional<String> origin = Mirrors.origin(explanation.getInstance().getMetadataMap());
+        Optional<String> origin = MirrorNames.origin(explanation.getInstance().getMetadataMap());
         if (origin.isEmpty()) {
             return explanation;
         }
@@ -49,7 +49,7 @@ record SiteExplanation(RegistryState state) {
         Optional<SiteReport> report = Optional.ofNullable(state.catalog().instance(new InstanceName(REPORTS, site)))
                 .map(listed -> SiteReport.of(
                         site, listed.serving(), listed.toInstance().getMetadataMap()));
-        boolean isAttended = state.catalog().instance(Locks.key(Mirrors.LOCK)) != null;
+        boolean isAttended = state.catalog().instance(LockInstanceNames.key(MirrorNames.LOCK)) != null;
         return switch (report.map(each -> each.state(isAttended)).orElse(SiteState.UNATTENDED)) {
             case CURRENT -> "the copy is current";
             case INCOMPLETE ->

@@ -31,7 +31,8 @@ final class BackupProblems {
 
     static List<Problem.Builder> of(VisibleFleet view) {
         Map<String, Instance> byId = new TreeMap<>();
-        for (Inventory.Item item : view.mayRead(BACKUPS) ? view.items(BACKUPS) : List.<Inventory.Item>of()) {
+        for (DecodedInstanceCache.Item item :
+                view.mayRead(BACKUPS) ? view.items(BACKUPS) : List.<DecodedInstanceCache.Item>of()) {
             byId.put(item.instance().id(), item.instance().withoutMaintenance());
         }
         List<Problem.Builder> found = new ArrayList<>();

@@ -29,7 +29,7 @@ import java.util.function.Supplier;
  * is new. When nobody has asked for a while, it forgets everything. So writes and idle nodes pay nothing, and nothing has to be
  * recovered after a restart.
  *
- * <p>The history, the {@link Inventory} and the tallies of an answer are charged to the memory budget while they grow. A request is
+ * <p>The history, the {@link DecodedInstanceCache} and the tallies of an answer are charged to the memory budget while they grow. A request is
  * refused if they do not fit.
  *
  * <p>Thread-safe. The fields are confined to the loop.
@@ -58,7 +58,7 @@ public final class Fleet {
     private final MemoryBudget budget;
     private final Semaphore openRequests = new Semaphore(MAX_OPEN_REQUESTS);
 
-    private record Round(RegistryState state, Inventory inventory) {}
+    private record Round(RegistryState state, DecodedInstanceCache inventory) {}
 
     /** The requests that wait for the next round. A round reads the state and the new events once, for all its requests. */
     private final List<CompletableFuture<Round>> waiting = new ArrayList<>();
@@ -66,7 +66,7 @@ public final class Fleet {
     private FleetHistory journal;
 
     /** The decoded instances. A soft reference, because between rounds it may retain instances that were removed long ago. */
-    private SoftReference<Inventory> inventory = new SoftReference<>(new Inventory());
+    private SoftReference<DecodedInstanceCache> inventory = new SoftReference<>(new DecodedInstanceCache());
 
     private long epochId;
     private boolean isReading;
@@ -125,7 +125,7 @@ public final class Fleet {
         waiting.clear();
         isReading = true;
         keep();
-        CompletableFuture<Inventory> read = new CompletableFuture<>();
+        CompletableFuture<DecodedInstanceCache> read = new CompletableFuture<>();
         then(firstUnread(state), read, first -> readFrom(first, state, read));
         var unused = read.whenComplete((decoded, failure) -> {
             if (failure == null) {
@@ -155,7 +155,7 @@ public final class Fleet {
         }
     }
 
-    private void reserveForAnswer(Inventory decoded, Outages outages) {
+    private void reserveForAnswer(DecodedInstanceCache decoded, Outages outages) {
         reserve(decoded.heapBytes()
                 + PLACEMENT_BYTES * decoded.placements()
                 + 2 * outages.heapBytes()
@@ -194,14 +194,14 @@ public final class Fleet {
                 .thenApply(first -> Math.min(first, state.events().firstSequence()));
     }
 
-    private void readFrom(long first, RegistryState state, CompletableFuture<Inventory> read) {
+    private void readFrom(long first, RegistryState state, CompletableFuture<DecodedInstanceCache> read) {
         // Reserve the minimum that the round needs, so that it is refused before the work is done.
-        reserve((long) (Inventory.ITEM_BYTES + PLACEMENT_BYTES)
+        reserve((long) (DecodedInstanceCache.ITEM_BYTES + PLACEMENT_BYTES)
                 * state.catalog().instanceCount());
         long last = state.events().lastSequence();
         if (first > last) {
             journal.advance(state.clockMillis(), wallMillis.getAsLong());
-            Inventory decoded = Objects.requireNonNullElseGet(inventory.get(), Inventory::new);
+            DecodedInstanceCache decoded = Objects.requireNonNullElseGet(inventory.get(), DecodedInstanceCache::new);
             inventory = new SoftReference<>(decoded);
             decoded.update(state.catalog(), this::reserve);
             read.complete(decoded);
@@ -218,7 +218,7 @@ public final class Fleet {
     }
 
     /** Runs {@code next} on the loop when {@code step} completes. A failure of either fails {@code read}. */
-    private <T> void then(CompletableFuture<T> step, CompletableFuture<Inventory> read, Consumer<T> next) {
+    private <T> void then(CompletableFuture<T> step, CompletableFuture<DecodedInstanceCache> read, Consumer<T> next) {
         var unused = step.thenAcceptAsync(next, loop).whenComplete((nothing, failure) -> {
             if (failure != null) {
                 loop.execute(() -> read.completeExceptionally(failure));

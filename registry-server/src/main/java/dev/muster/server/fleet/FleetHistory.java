@@ -8,7 +8,7 @@ import dev.muster.core.maintenance.Scope;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.server.history.KeeperReport;
-import dev.muster.status.Details;
+import dev.muster.status.EventAndErrorDetails;
 import dev.muster.v1.Coverage;
 import dev.muster.v1.Event;
 import dev.muster.v1.EventType;
@@ -37,9 +37,9 @@ final class FleetHistory {
     private static final int SERVICE_BYTES = 280;
 
     private final int maxLosses;
-    private final Losses losses;
+    private final LossTracker losses;
     private final Timeline timeline;
-    private final Replacements replacements;
+    private final ReplacementMatcher replacements;
     private final IncidentCounts incidents = new IncidentCounts();
     private final Interner<ServiceName> services = Interners.newWeakInterner();
 
@@ -67,9 +67,9 @@ final class FleetHistory {
 
     FleetHistory(int maxLosses, int maxTransitions) {
         this.maxLosses = maxLosses;
-        this.losses = new Losses(maxLosses);
+        this.losses = new LossTracker(maxLosses);
         this.timeline = new Timeline(maxTransitions);
-        this.replacements = new Replacements(1 + maxLosses / LOSSES_PER_RECENT_INSTANCE, losses);
+        this.replacements = new ReplacementMatcher(1 + maxLosses / LOSSES_PER_RECENT_INSTANCE, losses);
     }
 
     /** Adds the next event that the node has. */
@@ -88,7 +88,7 @@ final class FleetHistory {
             endMaintenance(Scope.of(event.getMaintenance().getScope()));
         } else if (event.hasKey()) {
             InstanceName name = InstanceName.of(event.getKey());
-            if (!Inventory.isLock(name) && !Machines.isReports(name.service())) {
+            if (!DecodedInstanceCache.isLock(name) && !KeeperHostIndex.isReports(name.service())) {
                 addAbout(new InstanceName(services.intern(name.service()), name.id()), event);
             }
         }
@@ -100,7 +100,7 @@ final class FleetHistory {
      * each change. Losses at startup would thus seem days old at once.
      */
     private static long timeOf(Event event, long wallMillis) {
-        long leaderMillis = Details.leaderTimeMillis(event).orElse(Long.MAX_VALUE);
+        long leaderMillis = EventAndErrorDetails.leaderTimeMillis(event).orElse(Long.MAX_VALUE);
         return leaderMillis <= wallMillis + Limits.MAX_CLOCK_STEP_MILLIS ? leaderMillis : event.getTimeMillis();
     }
 
@@ -145,7 +145,7 @@ final class FleetHistory {
             });
         }
         boolean isLost = losses.counts(name);
-        boolean looksTheSame = past.getStatus() == event.getStatus() && Details.isUpdateInPlace(event);
+        boolean looksTheSame = past.getStatus() == event.getStatus() && EventAndErrorDetails.isUpdateInPlace(event);
         if ((event.hasPast() && !looksTheSame) || wasLost != isLost) {
             timeline.add(new Transition(
                     name, eventMillis, past.getStatus(), event.getStatus(), last.get(), wasLost, isLost, isPlanned));
@@ -220,7 +220,7 @@ final class FleetHistory {
         return incidents.withinAnHourOf(nowMillis);
     }
 
-    Losses losses() {
+    LossTracker losses() {
         return losses;
     }
 

@@ -31,7 +31,7 @@ public final class FleetProblems {
     private static final int MAX_NAMED = 5;
 
     private final VisibleFleet view;
-    private final Machines machines;
+    private final KeeperHostIndex machines;
     private final Map<String, String> nodeHosts;
 
     /** The names of the machines that have a node. */
@@ -245,7 +245,7 @@ public final class FleetProblems {
         }
     }
 
-    private void addDownService(Tally<ServiceName> service) {
+    private void addDownService(InstanceGroupStatus<ServiceName> service) {
         ServiceName name = service.name();
         // If no unit registers the service, use the units of the manifest with the same name: a service that registers
         // itself usually has the name of its manifest.

@@ -15,13 +15,13 @@ public final class FleetSummary {
     private FleetSummary() {}
 
     public static SummarizeFleetResponse answer(VisibleFleet view, SummarizeFleetRequest request) {
-        List<Tally<ServiceName>> all = view.services(name -> true);
+        List<InstanceGroupStatus<ServiceName>> all = view.services(name -> true);
         Predicate<ServiceName> scope = VisibleFleet.scope(request.getNamespace(), "");
-        List<Tally<ServiceName>> services =
+        List<InstanceGroupStatus<ServiceName>> services =
                 all.stream().filter(service -> scope.test(service.name())).toList();
-        List<Inventory.Item> items = new ArrayList<>();
+        List<DecodedInstanceCache.Item> items = new ArrayList<>();
         List<Loss> losses = new ArrayList<>();
-        for (Tally<ServiceName> service : services) {
+        for (InstanceGroupStatus<ServiceName> service : services) {
             items.addAll(service.items());
             losses.addAll(service.losses());
         }
@@ -32,13 +32,13 @@ public final class FleetSummary {
         return SummarizeFleetResponse.newBuilder()
                 .setHeader(view.header())
                 .setCoverage(view.journal().coverage())
-                .setServices(Tally.conditions(services))
-                .setHosts(Tally.conditions(
+                .setServices(InstanceGroupStatus.conditions(services))
+                .setHosts(InstanceGroupStatus.conditions(
                         request.getByMachine()
                                 ? new HostTallies(
                                         view, services, request.getNamespace(), HostGrouping.byMachine(view, services))
                                 : hosts))
-                .setCounts(Tally.count(view, items, losses))
+                .setCounts(InstanceGroupStatus.count(view, items, losses))
                 .addAllNamespaces(namespaces.entries())
                 .setNamespacesTotal(namespaces.total())
                 .addAllGroups(groups.entries())

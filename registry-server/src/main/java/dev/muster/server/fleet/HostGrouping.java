@@ -29,13 +29,13 @@ final class HostGrouping {
         this.hidesPlaceholder = hidesPlaceholder;
     }
 
-    static HostGrouping byMachine(VisibleFleet view, List<Tally<ServiceName>> services) {
-        Machines machines = view.machines();
+    static HostGrouping byMachine(VisibleFleet view, List<InstanceGroupStatus<ServiceName>> services) {
+        KeeperHostIndex machines = view.machines();
         Multiset<String> uses = HashMultiset.create();
         if (!machines.all().isEmpty()) {
             services.stream()
                     .filter(service -> !isOwn(service.name()))
-                    .flatMap(Tally::profiles)
+                    .flatMap(InstanceGroupStatus::profiles)
                     .flatMap(profile -> profile.hosts().stream())
                     .filter(host -> machines.at(host).isPresent())
                     .forEach(uses::add);

@@ -17,16 +17,16 @@ public final class HostList {
 
     public static ListHostsResponse answer(VisibleFleet view, ListHostsRequest request) {
         String text = ServiceName.lowerCase(request.getContains());
-        List<Tally<ServiceName>> services = view.services(VisibleFleet.scope(request.getNamespace(), ""));
+        List<InstanceGroupStatus<ServiceName>> services = view.services(VisibleFleet.scope(request.getNamespace(), ""));
         HostGrouping grouping = request.getByMachine() ? HostGrouping.byMachine(view, services) : HostGrouping.NONE;
         String named = grouping.nameOf(HostNames.canonical(request.getHost()));
-        Iterable<Tally<String>> matching = Iterables.filter(
+        Iterable<InstanceGroupStatus<String>> matching = Iterables.filter(
                 new HostTallies(view, services, request.getNamespace(), grouping),
                 host -> (host.name().contains(text)
                                 || grouping.machineOf(host.name()).contains(text))
                         && (named.isEmpty() || HostNames.same(named, host.name())));
         Page<FleetHost> page = Page.of(
-                Tally.select(matching, request.getConditionsList()),
+                InstanceGroupStatus.select(matching, request.getConditionsList()),
                 host -> host.place(request.getOrder()),
                 request.getPageToken(),
                 request.getPageSize(),
@@ -37,11 +37,11 @@ public final class HostList {
                 .addAllHosts(page.entries())
                 .setNextPageToken(page.nextToken())
                 .setTotal(page.total())
-                .setMatching(Tally.conditions(matching))
+                .setMatching(InstanceGroupStatus.conditions(matching))
                 .build();
     }
 
-    private static FleetHost describe(VisibleFleet view, Tally<String> host, String machine) {
+    private static FleetHost describe(VisibleFleet view, InstanceGroupStatus<String> host, String machine) {
         Set<ServiceName> services = host.services();
         Page<NameCount> zones = NameCounts.mostFrequent(host.profiles().map(InstancePlacement::zone));
         FleetHost.Builder described = FleetHost.newBuilder()

@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
  * Groups the instances and losses of some services by host, ordered by host name. A fleet of pods has as many hosts as instances,
  * so the tallies are created lazily. Valid only as long as its {@link VisibleFleet}.
  */
-final class HostTallies implements Iterable<Tally<String>> {
+final class HostTallies implements Iterable<InstanceGroupStatus<String>> {
     /** An instance or a loss at a host, or neither for a host that is only in maintenance. */
     private record Placement(
             String host,
-            Inventory.@Nullable Item item,
+            DecodedInstanceCache.@Nullable Item item,
             @Nullable Loss loss) {}
 
     private final VisibleFleet view;
@@ -29,17 +29,23 @@ final class HostTallies implements Iterable<Tally<String>> {
     private final List<Placement> placements = new ArrayList<>();
 
     /** Collects the hosts of the services. If the namespace is empty, also includes hosts in maintenance that have no instance. */
-    HostTallies(VisibleFleet view, List<Tally<ServiceName>> services, String namespace) {
+    HostTallies(VisibleFleet view, List<InstanceGroupStatus<ServiceName>> services, String namespace) {
         this(view, services, namespace, HostGrouping.NONE);
     }
 
     /** Collects the hosts, and joins those that the grouping gives the same name. */
-    HostTallies(VisibleFleet view, List<Tally<ServiceName>> services, String namespace, HostGrouping grouping) {
+    HostTallies(
+            VisibleFleet view,
+            List<InstanceGroupStatus<ServiceName>> services,
+            String namespace,
+            HostGrouping grouping) {
         this.view = view;
-        this.minorServices =
-                services.stream().filter(Tally::isMinor).map(Tally::name).collect(Collectors.toSet());
-        for (Tally<ServiceName> service : services) {
-            for (Inventory.Item item : service.items()) {
+        this.minorServices = services.stream()
+                .filter(InstanceGroupStatus::isMinor)
+                .map(InstanceGroupStatus::name)
+                .collect(Collectors.toSet());
+        for (InstanceGroupStatus<ServiceName> service : services) {
+            for (DecodedInstanceCache.Item item : service.items()) {
                 grouping.hostsOf(service.name(), item.profile())
                         .forEach(host -> placements.add(new Placement(host, item, null)));
             }
@@ -55,7 +61,7 @@ final class HostTallies implements Iterable<Tally<String>> {
     }
 
     @Override
-    public Iterator<Tally<String>> iterator() {
+    public Iterator<InstanceGroupStatus<String>> iterator() {
         return new Iterator<>() {
             private int at;
 
@@ -65,7 +71,7 @@ final class HostTallies implements Iterable<Tally<String>> {
             }
 
             @Override
-            public Tally<String> next() {
+            public InstanceGroupStatus<String> next() {
                 if (!hasNext()) {
                     throw new NoSuchElementException();
                 }
@@ -79,8 +85,8 @@ final class HostTallies implements Iterable<Tally<String>> {
         };
     }
 
-    private Tally<String> tally(String host, List<Placement> atHost) {
-        List<Inventory.Item> items = new ArrayList<>(atHost.size());
+    private InstanceGroupStatus<String> tally(String host, List<Placement> atHost) {
+        List<DecodedInstanceCache.Item> items = new ArrayList<>(atHost.size());
         List<Loss> losses = new ArrayList<>(0);
         for (Placement each : atHost) {
             if (each.item() != null) {

@@ -18,7 +18,7 @@ public enum InstanceState {
     LOST,
     MAINTENANCE;
 
-    static InstanceState of(VisibleFleet view, Inventory.Item item) {
+    static InstanceState of(VisibleFleet view, DecodedInstanceCache.Item item) {
         if (item.instance().inMaintenance()) {
             return MAINTENANCE;
         }

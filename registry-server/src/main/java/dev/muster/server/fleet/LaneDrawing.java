@@ -37,7 +37,7 @@ final class LaneDrawing {
     private long end;
 
     /** Begins with the present, in which the instance is registered, or lost, or neither. Draws nothing after {@code to}. */
-    LaneDrawing(VisibleFleet view, Inventory.@Nullable Item item, @Nullable Loss loss, long to) {
+    LaneDrawing(VisibleFleet view, DecodedInstanceCache.@Nullable Item item, @Nullable Loss loss, long to) {
         this.to = to;
         InstancePlacement last = loss == null ? InstancePlacement.UNKNOWN : loss.profile();
         heldSince = item == null ? 0 : view.heldSince(item);

@@ -33,7 +33,7 @@ public final class LaneList {
         long from = to - 1_000L * seconds;
         long knownFrom = Math.max(from, timeline.knownFrom());
         List<Loss> losses = view.losses(service::equals).filter(Loss::counts).toList();
-        Tally<ServiceName> present = view.tally(service, losses);
+        InstanceGroupStatus<ServiceName> present = view.tally(service, losses);
         Map<String, Course> courses = courses(view, present, knownFrom);
         // Each lane is computed once to filter out the empty ones, and again if it is on the page. Keeping all of them
         // would take too much memory.
@@ -64,7 +64,7 @@ public final class LaneList {
     }
 
     /** Returns what is known of each instance, by id. */
-    private static Map<String, Course> courses(VisibleFleet view, Tally<ServiceName> present, long from) {
+    private static Map<String, Course> courses(VisibleFleet view, InstanceGroupStatus<ServiceName> present, long from) {
         Map<String, Course> courses = new HashMap<>();
         Function<String, Course> of = id -> courses.computeIfAbsent(id, first -> new Course());
         present.items().forEach(item -> of.apply(item.instance().id()).item = item);
@@ -80,7 +80,7 @@ public final class LaneList {
     /** The current state of an instance, and the transitions that have led to it. */
     private static final class Course {
         private final List<Transition> newestFirst = new ArrayList<>(0);
-        private Inventory.@Nullable Item item;
+        private DecodedInstanceCache.@Nullable Item item;
         private @Nullable Loss loss;
 
         /** The sort rank by the current state; lower is worse. */

@@ -44,7 +44,7 @@ final class LossGroups {
 
     /** Returns the first page of groups, worst first. {@code services} and {@code hosts} must be those of the namespace. */
     static Page<LossGroup> worst(
-            VisibleFleet view, String namespace, List<Tally<ServiceName>> services, HostTallies hosts) {
+            VisibleFleet view, String namespace, List<InstanceGroupStatus<ServiceName>> services, HostTallies hosts) {
         Map<String, List<Loss>> groups = of(view, namespace);
         Map<ServiceName, HealthRank> ofServices = troubles(services, name -> true);
         Map<String, HealthRank> ofHosts = troubles(hosts, host -> groups.containsKey(HOST + host));
@@ -71,10 +71,10 @@ final class LossGroups {
     }
 
     /** Returns the health rank of each service or host that has losses and matches {@code isNeeded}. */
-    private static <N> Map<N, HealthRank> troubles(Iterable<Tally<N>> all, Predicate<N> isNeeded) {
+    private static <N> Map<N, HealthRank> troubles(Iterable<InstanceGroupStatus<N>> all, Predicate<N> isNeeded) {
         return Streams.stream(all)
                 .filter(each -> !each.losses().isEmpty() && isNeeded.test(each.name()))
-                .collect(Collectors.toMap(Tally::name, Tally::trouble));
+                .collect(Collectors.toMap(InstanceGroupStatus::name, InstanceGroupStatus::trouble));
     }
 
     private static SortKey place(VisibleFleet view, String name, List<Loss> losses) {

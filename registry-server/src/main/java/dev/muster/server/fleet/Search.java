@@ -32,8 +32,8 @@ final class Search {
     /** The port to match; 0 for any. */
     private final int port;
 
-    private final Predicate<Inventory.Item> hasEntry;
-    private final Predicate<Inventory.Item> isSelected;
+    private final Predicate<DecodedInstanceCache.Item> hasEntry;
+    private final Predicate<DecodedInstanceCache.Item> isSelected;
 
     Search(String typed) {
         text = ServiceName.lowerCase(typed);
@@ -48,7 +48,7 @@ final class Search {
                 typed.contains(",") || typed.contains("!") || typed.contains("==") ? selectedBy(typed) : item -> false;
     }
 
-    private static Predicate<Inventory.Item> selectedBy(String typed) {
+    private static Predicate<DecodedInstanceCache.Item> selectedBy(String typed) {
         try {
             MetadataSelector selector = MetadataSelector.parse(typed);
             return item -> selector.matches(item.instance().toInstance());
@@ -57,7 +57,7 @@ final class Search {
         }
     }
 
-    private static Predicate<Inventory.Item> withEntry(String key, String value) {
+    private static Predicate<DecodedInstanceCache.Item> withEntry(String key, String value) {
         byte[] wanted = (value.isEmpty() ? key : value).getBytes(StandardCharsets.UTF_8);
         return item -> {
             String found = item.instance().mentions(wanted)
@@ -67,23 +67,23 @@ final class Search {
         };
     }
 
-    boolean finds(Tally<ServiceName> service) {
+    boolean finds(InstanceGroupStatus<ServiceName> service) {
         return findsName(service) || matching(service).findAny().isPresent();
     }
 
     /** Returns the ids of the instances and losses that match, in natural order. None if the name of the service matches. */
-    List<String> ids(Tally<ServiceName> service) {
+    List<String> ids(InstanceGroupStatus<ServiceName> service) {
         return findsName(service)
                 ? List.of()
                 : matching(service).sorted(SortKey::compareNames).toList();
     }
 
-    private boolean findsName(Tally<ServiceName> service) {
+    private boolean findsName(InstanceGroupStatus<ServiceName> service) {
         return text.isEmpty() || service.name().toString().contains(text);
     }
 
     /** Returns the ids of the matching instances and losses. A loss has no port and no metadata to match. */
-    private Stream<String> matching(Tally<ServiceName> service) {
+    private Stream<String> matching(InstanceGroupStatus<ServiceName> service) {
         return Stream.concat(
                 service.items().stream()
                         .filter(this::matches)
@@ -94,7 +94,7 @@ final class Search {
                         .map(loss -> loss.name().id()));
     }
 
-    private boolean matches(Inventory.Item item) {
+    private boolean matches(DecodedInstanceCache.Item item) {
         return mentions(item.instance().key(), item.profile())
                 || hasEndpoint(item)
                 || hasEntry.test(item)
@@ -108,7 +108,7 @@ final class Search {
                 || profile.hosts().stream().anyMatch(each -> each.contains(text));
     }
 
-    private boolean hasEndpoint(Inventory.Item item) {
+    private boolean hasEndpoint(DecodedInstanceCache.Item item) {
         return item.profile().hosts().contains(host)
                 && (port == 0
                         || item.instance().toInstance().getEndpointsList().stream()

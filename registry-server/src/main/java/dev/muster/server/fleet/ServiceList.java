@@ -21,14 +21,14 @@ public final class ServiceList {
         Predicate<ServiceName> scope = VisibleFleet.scope(request.getNamespace(), request.getService())
                 .and(name -> text.isEmpty() || name.toString().contains(text));
         Search search = new Search(request.getSearch());
-        List<Tally<ServiceName>> matching = view.services(scope).stream()
+        List<InstanceGroupStatus<ServiceName>> matching = view.services(scope).stream()
                 .filter(service -> !request.getChecked() || service.counts().getChecks() > 0)
                 .filter(service -> request.getHost().isEmpty()
                         || service.profiles().anyMatch(profile -> profile.isAt(request.getHost())))
                 .filter(search::finds)
                 .toList();
         Page<FleetService> page = Page.of(
-                Tally.select(matching, request.getConditionsList()),
+                InstanceGroupStatus.select(matching, request.getConditionsList()),
                 service -> service.place(request.getOrder()),
                 request.getPageToken(),
                 request.getPageSize(),
@@ -39,14 +39,17 @@ public final class ServiceList {
                 .addAllServices(page.entries())
                 .setNextPageToken(page.nextToken())
                 .setTotal(page.total())
-                .setMatching(Tally.conditions(matching))
+                .setMatching(InstanceGroupStatus.conditions(matching))
                 .build();
     }
 
     private static FleetService describe(
-            VisibleFleet view, Tally<ServiceName> service, List<String> found, List<Integer> stripSeconds) {
+            VisibleFleet view,
+            InstanceGroupStatus<ServiceName> service,
+            List<String> found,
+            List<Integer> stripSeconds) {
         List<InstancePlacement> profiles =
-                service.items().stream().map(Inventory.Item::profile).toList();
+                service.items().stream().map(DecodedInstanceCache.Item::profile).toList();
         Page<NameCount> versions = NameCounts.mostFrequent(profiles.stream().map(InstancePlacement::version));
         Page<NameCount> zones = NameCounts.mostFrequent(profiles.stream().map(InstancePlacement::zone));
         long now = view.journal().nowMillis();

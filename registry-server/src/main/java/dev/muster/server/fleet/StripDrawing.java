@@ -45,17 +45,17 @@ final class StripDrawing {
     }
 
     /** Computes the strip that covers {@code seconds} and whose last step contains the time {@code to}. */
-    static Strip of(FleetHistory journal, Tally<ServiceName> service, int seconds, long to) {
+    static Strip of(FleetHistory journal, InstanceGroupStatus<ServiceName> service, int seconds, long to) {
         return new StripDrawing(journal, seconds, to)
                 .draw(service, journal.timeline().newestFirst(service.name()), journal.nowMillis());
     }
 
-    private Strip draw(Tally<ServiceName> present, Iterable<Transition> newestFirst, long now) {
+    private Strip draw(InstanceGroupStatus<ServiceName> present, Iterable<Transition> newestFirst, long now) {
         int serving = present.counts().getServing();
         int registered = present.counts().getInstances();
         int losses = (int) present.losses().stream().filter(Loss::counts).count();
         Set<String> inMaintenance = present.items().stream()
-                .map(Inventory.Item::instance)
+                .map(DecodedInstanceCache.Item::instance)
                 .filter(InstanceRecord::inMaintenance)
                 .map(InstanceRecord::id)
                 .collect(Collectors.toCollection(HashSet::new));

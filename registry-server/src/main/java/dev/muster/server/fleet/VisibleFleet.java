@@ -5,7 +5,7 @@ import com.google.common.base.Suppliers;
 import com.google.common.collect.Streams;
 import com.google.protobuf.Message;
 import dev.muster.bridge.RunningCheckers;
-import dev.muster.core.Locks;
+import dev.muster.core.LockInstanceNames;
 import dev.muster.core.RegistryState;
 import dev.muster.core.access.Resource;
 import dev.muster.core.apply.AccessGate;
@@ -39,7 +39,7 @@ public final class VisibleFleet {
     private final Header header;
     private final String identity;
     private final boolean seesAll;
-    private final Inventory inventory;
+    private final DecodedInstanceCache inventory;
     private final FleetHistory journal;
     private final RunningCheckers checkers;
 
@@ -52,10 +52,11 @@ public final class VisibleFleet {
      */
     private final Supplier<List<Loss>> lasting;
 
-    private final Supplier<MaintenanceOutages> planned;
-    private final Supplier<Machines> machines;
+    private final Supplier<UnconfirmedOutageDetector> planned;
+    private final Supplier<KeeperHostIndex> machines;
 
-    VisibleFleet(RegistryState state, Header header, String identity, Inventory inventory, FleetHistory journal) {
+    VisibleFleet(
+            RegistryState state, Header header, String identity, DecodedInstanceCache inventory, FleetHistory journal) {
         this(state, header, identity, false, inventory, journal);
     }
 
@@ -64,7 +65,7 @@ public final class VisibleFleet {
             Header header,
             String identity,
             boolean seesAll,
-            Inventory inventory,
+            DecodedInstanceCache inventory,
             FleetHistory journal) {
         this.seesAll = seesAll;
         this.state = state;
@@ -73,13 +74,14 @@ public final class VisibleFleet {
         this.inventory = inventory;
         this.journal = journal;
         this.checkers = new RunningCheckers(state);
-        this.machines = Suppliers.memoize(() -> new Machines(this, state));
+        this.machines = Suppliers.memoize(() -> new KeeperHostIndex(this, state));
         this.lasting = Suppliers.memoize(() -> Streams.stream(state.outages().all())
                 .filter(outage -> journal.losses().open(outage.instance()).isEmpty())
                 .map(Loss::of)
                 .sorted(Comparator.comparingLong(Loss::timeMillis))
                 .toList());
-        this.planned = Suppliers.memoize(() -> new MaintenanceOutages(state, losses(name -> true), journal.timeline()));
+        this.planned =
+                Suppliers.memoize(() -> new UnconfirmedOutageDetector(state, losses(name -> true), journal.timeline()));
         this.withLosses = Suppliers.memoize(() -> losses(name -> true)
                 .filter(this::counts)
                 .map(loss -> loss.name().service())
@@ -120,17 +122,17 @@ public final class VisibleFleet {
      * Returns the readable services in the scope that have a registered instance, a lost instance that is neither acknowledged
      * nor replaced, or maintenance.
      */
-    List<Tally<ServiceName>> services(Predicate<ServiceName> scope) {
+    List<InstanceGroupStatus<ServiceName>> services(Predicate<ServiceName> scope) {
         Map<ServiceName, List<Loss>> lost = losses(scope)
                 .filter(this::isListed)
                 .collect(Collectors.groupingBy(loss -> loss.name().service(), HashMap::new, Collectors.toList()));
         servicesInMaintenance()
                 .filter(name -> scope.test(name) && allows(Permission.PERMISSION_READ, name))
                 .forEach(name -> lost.putIfAbsent(name, List.of()));
-        List<Tally<ServiceName>> services = new ArrayList<>();
+        List<InstanceGroupStatus<ServiceName>> services = new ArrayList<>();
         for (ServiceEntry service : state.catalog().services()) {
             ServiceName name = service.name();
-            List<Inventory.Item> items = scope.test(name) ? items(name) : List.of();
+            List<DecodedInstanceCache.Item> items = scope.test(name) ? items(name) : List.of();
             if (!items.isEmpty() && allows(Permission.PERMISSION_READ, name)) {
                 services.add(tally(name, Objects.requireNonNullElse(lost.remove(name), List.of())));
             }
@@ -139,14 +141,15 @@ public final class VisibleFleet {
         return services;
     }
 
-    Tally<ServiceName> tally(ServiceName name, List<Loss> losses) {
-        Tally<ServiceName> tally =
-                Tally.of(this, name, items(name), losses, state.maintenance().ofService(name));
+    InstanceGroupStatus<ServiceName> tally(ServiceName name, List<Loss> losses) {
+        InstanceGroupStatus<ServiceName> tally = InstanceGroupStatus.of(
+                this, name, items(name), losses, state.maintenance().ofService(name));
         return planned.get().isUnconfirmed(name, tally.items()) ? tally.unconfirmed() : tally;
     }
 
-    Tally<String> tally(String host, List<Inventory.Item> items, List<Loss> losses) {
-        return Tally.of(this, host, items, losses, state.maintenance().ofHost(host));
+    InstanceGroupStatus<String> tally(String host, List<DecodedInstanceCache.Item> items, List<Loss> losses) {
+        return InstanceGroupStatus.of(
+                this, host, items, losses, state.maintenance().ofHost(host));
     }
 
     /** The hosts in maintenance, in canonical form. */
@@ -201,14 +204,14 @@ public final class VisibleFleet {
                         && state.catalog().instance(loss.name()) == null);
     }
 
-    List<Inventory.Item> items(ServiceName name) {
+    List<DecodedInstanceCache.Item> items(ServiceName name) {
         return inventory.of(name);
     }
 
     /** Whether the service has the condition DOWN. */
     boolean isDown(ServiceName name) {
-        List<Inventory.Item> items = items(name);
-        if (items.stream().anyMatch(Inventory.Item::getsCalls)
+        List<DecodedInstanceCache.Item> items = items(name);
+        if (items.stream().anyMatch(DecodedInstanceCache.Item::getsCalls)
                 || state.maintenance().ofService(name) != null) {
             return false;
         }
@@ -226,7 +229,7 @@ public final class VisibleFleet {
      * Returns the time since which the expiry budget has kept the instance listed although its lease has expired; 0 if that is
      * not the case, or if maintenance covers the instance.
      */
-    long heldSince(Inventory.Item item) {
+    long heldSince(DecodedInstanceCache.Item item) {
         Lease lease = state.leases().heldCount() == 0
                 ? null
                 : state.leases().get(item.instance().lease());
@@ -243,7 +246,7 @@ public final class VisibleFleet {
 
     /** Returns the state of the instance's check, or null if it has none. */
     @Nullable
-    CheckState check(Inventory.Item item) {
+    CheckState check(DecodedInstanceCache.Item item) {
         return item.check() == null
                         || item.check() == CheckState.MAINTENANCE
                         || checkers.cover(
@@ -256,7 +259,7 @@ public final class VisibleFleet {
         AccessGate.check(state.access(), identity, request);
     }
 
-    Machines machines() {
+    KeeperHostIndex machines() {
         return machines.get();
     }
 
@@ -270,16 +273,19 @@ public final class VisibleFleet {
     }
 
     boolean isLocked(String lock) {
-        return state.catalog().instance(new InstanceName(new ServiceName(Locks.NAMESPACE, lock), Locks.HOLDER)) != null;
+        return state.catalog()
+                        .instance(new InstanceName(
+                                new ServiceName(LockInstanceNames.NAMESPACE, lock), LockInstanceNames.HOLDER))
+                != null;
     }
 
     /** Returns when a service last had an instance that served, or else the time of its last loss or the start of the history. */
-    long lastChangeMillis(Tally<ServiceName> service) {
+    long lastChangeMillis(InstanceGroupStatus<ServiceName> service) {
         long lost = service.counts().getLastLossMillis();
         return journal.timeline().lastServed(service.name()).orElse(lost == 0 ? oldestKnown(service) : lost);
     }
 
-    private long oldestKnown(Tally<ServiceName> service) {
+    private long oldestKnown(InstanceGroupStatus<ServiceName> service) {
         return service.items().stream()
                 .mapToLong(item -> item.instance().toInstance().getRegisteredAtMillis())
                 .min()

@@ -62,7 +62,7 @@ public final class Founding {
     private final Peer self;
     private final Map<String, Peer> configured;
     private final PeerDiscovery discovery;
-    private final Bootstrap bootstrap;
+    private final BootstrapSetting bootstrap;
     private final Consumer<String> progress;
 
     /** The initial feature level of the new cluster: the highest level that all founders support. 0 if unknown. */
@@ -78,7 +78,7 @@ public final class Founding {
             DataFolder folder,
             List<Peer> configured,
             PeerDiscovery discovery,
-            Bootstrap bootstrap,
+            BootstrapSetting bootstrap,
             Consumer<String> progress) {
         this.bootstrap = bootstrap;
         this.folder = folder;
@@ -110,7 +110,7 @@ public final class Founding {
      * found a cluster. Thread-safe.
      */
     public String announcedClusterId(Identity identity) {
-        return refuses(identity) ? Bootstrap.REFUSAL : identity.clusterId();
+        return refuses(identity) ? BootstrapSetting.REFUSAL : identity.clusterId();
     }
 
     private boolean refuses(Identity identity) {
@@ -157,7 +157,7 @@ public final class Founding {
                 .filter(peer -> !peer.node().equals(self.node()) && !answers.containsKey(peer.node()))
                 .map(peer -> peer.node() + " (" + peer.clientAddress() + ")")
                 .toList();
-        String reason = Bootstrap.explain(
+        String reason = BootstrapSetting.explain(
                 self.node(), refuses, !folder.backupFingerprint().isEmpty(), answers, silent);
         bootstrap.onWait().accept(reason);
         if (!reason.isEmpty()) {

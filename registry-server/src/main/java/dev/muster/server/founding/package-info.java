@@ -4,7 +4,7 @@
  *
  * <p>{@code Founding#decide} has these rules. If all configured nodes answer and none is a member, they bootstrap a
  * cluster. If one is a member, the node asks to be admitted ({@code MemberChanges#join}). A node with
- * {@code bootstrap: off} and no backup names a cluster without members ({@code Bootstrap}), which keeps peers of all
+ * {@code bootstrap: off} and no backup names a cluster without members ({@code BootstrapSetting}), which keeps peers of all
  * releases from bootstrapping one.
  */
 @NullMarked

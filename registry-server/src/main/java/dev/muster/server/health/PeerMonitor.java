@@ -41,7 +41,7 @@ final class PeerMonitor {
 
     /** The newest observations of one member. */
     private static final class Observations {
-        private final RoundTrips roundTrips = new RoundTrips();
+        private final PacketLossEstimator roundTrips = new PacketLossEstimator();
         private final LogProgress logProgress = new LogProgress();
         private volatile StatusResponse status = StatusResponse.getDefaultInstance();
         private volatile boolean pingsCarryHealth;
@@ -253,8 +253,9 @@ final class PeerMonitor {
     private CompletableFuture<?> checkRoundTrips(Peer peer) {
         int late = observations(peer).roundTrips.late();
         return result(
-                late < RoundTrips.LOSS_THRESHOLD,
-                late + " of " + RoundTrips.CAPACITY + "; the network loses packets, or one of the nodes is overloaded");
+                late < PacketLossEstimator.LOSS_THRESHOLD,
+                late + " of " + PacketLossEstimator.CAPACITY
+                        + "; the network loses packets, or one of the nodes is overloaded");
     }
 
     private CompletableFuture<?> checkLog(Peer peer) {

@@ -33,8 +33,8 @@ import java.util.function.Supplier;
  * node's files, then from other nodes.
  *
  * <p>Each job has its own class: {@link EventStore} writes the files, {@link EventReader} reads events, {@link
- * EventPage} answers a list request, {@link RecentEvents} searches everything that is retained, {@link EventTails} feeds
- * the subscribers, and {@link PastStates} computes past states. All of them are confined to the event loop, which may do I/O.
+ * EventPage} answers a list request, {@link CachedEventSearch} searches everything that is retained, {@link EventTails} feeds
+ * the subscribers, and {@link PastStateCache} computes past states. All of them are confined to the event loop, which may do I/O.
  *
  * <p>The caller limits how many searches and past states it requests at once. Thread-safe. No method except {@link #close()} blocks.
  */
@@ -69,8 +69,8 @@ public final class EventHistory implements AutoCloseable {
     private final LocalEvents local;
     private final EventReader reader;
     private final EventTails tails;
-    private final PastStates pastStates;
-    private final RecentEvents recent;
+    private final PastStateCache pastStates;
+    private final CachedEventSearch recent;
     /** Whether the loop already has a task that writes and delivers the pending events. */
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
@@ -82,8 +82,8 @@ public final class EventHistory implements AutoCloseable {
         this.local = new LocalEvents(replica, store);
         this.reader = new EventReader(local, remote, loop);
         this.tails = new EventTails(local, reader, loop);
-        this.pastStates = new PastStates(replica, local, reader, loop);
-        this.recent = new RecentEvents(local, reader, loop);
+        this.pastStates = new PastStateCache(replica, local, reader, loop);
+        this.recent = new CachedEventSearch(local, reader, loop);
     }
 
     /** Records the events of the replica from now on. The event loop must allow I/O. */
@@ -114,13 +114,13 @@ public final class EventHistory implements AutoCloseable {
     }
 
     /**
-     * Returns the newest retained events that match a valid filter, at most {@value RecentEvents#MAX_EVENTS}, the newest one
+     * Returns the newest retained events that match a valid filter, at most {@value CachedEventSearch#MAX_EVENTS}, the newest one
      * first. They have no previous values, except those that removed an instance.
      *
      * @param maxRevision later events are left out; {@link Long#MAX_VALUE} for none
      */
     public CompletableFuture<List<Event>> newest(dev.muster.v1.EventFilter filter, long maxRevision) {
-        return onLoop(() -> recent.find(new RecentEvents.Criteria(filter, maxRevision)));
+        return onLoop(() -> recent.find(new CachedEventSearch.Criteria(filter, maxRevision)));
     }
 
     /**

@@ -2,13 +2,13 @@
 package dev.muster.server.http;
 
 import dev.muster.bridge.HttpBridge;
-import dev.muster.server.rpc.LocalClients;
+import dev.muster.server.rpc.BridgeCallerFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** Passes requests to the bridge that covers their path. Thread-safe. */
-record BridgeRoutes(List<HttpBridge> bridges, LocalClients clients) implements Router.Handler {
+record BridgeRoutes(List<HttpBridge> bridges, BridgeCallerFactory clients) implements Router.Handler {
     /** Copies the list. */
     BridgeRoutes {
         bridges = List.copyOf(bridges);

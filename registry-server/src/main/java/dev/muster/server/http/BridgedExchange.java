@@ -7,7 +7,7 @@ import dev.muster.bridge.BridgeResponse;
 import dev.muster.bridge.FaultBarrier;
 import dev.muster.bridge.HttpBridge;
 import dev.muster.server.replica.Statuses;
-import dev.muster.server.rpc.LocalClients;
+import dev.muster.server.rpc.BridgeCallerFactory;
 import dev.muster.server.rpc.access.LocalCaller;
 import dev.muster.v1.Reason;
 import io.netty.handler.codec.http.HttpMethod;
@@ -22,14 +22,14 @@ final class BridgedExchange implements BridgeRequest {
     private static final FaultBarrier FAULTS = new FaultBarrier();
 
     private final Exchange exchange;
-    private final LocalClients clients;
+    private final BridgeCallerFactory clients;
 
-    private BridgedExchange(Exchange exchange, LocalClients clients) {
+    private BridgedExchange(Exchange exchange, BridgeCallerFactory clients) {
         this.exchange = exchange;
         this.clients = clients;
     }
 
-    static void answer(HttpBridge bridge, Exchange exchange, LocalClients clients) {
+    static void answer(HttpBridge bridge, Exchange exchange, BridgeCallerFactory clients) {
         if (clients.isCutOff()) {
             // Make the client reconnect, because a load balancer selects another node only for a new connection.
             exchange.closeConnection();

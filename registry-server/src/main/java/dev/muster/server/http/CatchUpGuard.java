@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.http;
 
-import dev.muster.server.replica.CatchUp;
+import dev.muster.server.replica.CatchUpTracker;
 import java.util.Map;
 
 /** Passes requests on as soon as the node has caught up since its start. Thread-safe. */
 final class CatchUpGuard implements Router.Handler {
-    private final CatchUp catchUp;
+    private final CatchUpTracker catchUp;
     private final Router.Handler handler;
 
-    CatchUpGuard(CatchUp catchUp, Router.Handler handler) {
+    CatchUpGuard(CatchUpTracker catchUp, Router.Handler handler) {
         this.catchUp = catchUp;
         this.handler = handler;
     }

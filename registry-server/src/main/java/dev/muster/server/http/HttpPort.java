@@ -4,7 +4,7 @@ package dev.muster.server.http;
 import dev.muster.bridge.IoThreads;
 import dev.muster.memory.MemoryBudget;
 import dev.muster.server.rpc.BoundedServerChannel;
-import dev.muster.server.rpc.FileDescriptors;
+import dev.muster.server.rpc.FileDescriptorShare;
 import dev.muster.server.tls.NodeTls;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -36,7 +36,7 @@ public final class HttpPort implements AutoCloseable {
 
     private HttpPort(
             InetSocketAddress address,
-            FileDescriptors share,
+            FileDescriptorShare share,
             MemoryBudget budget,
             EventLoopGroup thread,
             ChannelInitializer<SocketChannel> initializer)
@@ -69,7 +69,7 @@ public final class HttpPort implements AutoCloseable {
      */
     public static HttpPort open(
             InetSocketAddress address,
-            FileDescriptors share,
+            FileDescriptorShare share,
             MemoryBudget budget,
             NodeTls tls,
             Collection<String> hosts,

@@ -8,8 +8,8 @@ import dev.muster.server.config.ServerConfig;
 import dev.muster.server.metrics.MetricsPage;
 import dev.muster.server.metrics.Probes;
 import dev.muster.server.peer.PeerCalls;
-import dev.muster.server.rpc.FileDescriptors;
-import dev.muster.server.rpc.LocalClients;
+import dev.muster.server.rpc.BridgeCallerFactory;
+import dev.muster.server.rpc.FileDescriptorShare;
 import dev.muster.server.rpc.RpcServer;
 import dev.muster.server.tls.NodeTls;
 import java.io.IOException;
@@ -49,7 +49,7 @@ public final class HttpPorts implements AutoCloseable {
             MetricsPage metrics,
             Probes probes,
             List<HttpBridge> bridges,
-            LocalClients clients) {
+            BridgeCallerFactory clients) {
         HttpPorts ports = new HttpPorts();
         List<String> hosts = Stream.of(
                         Stream.of(config.listen().host(), config.advertise()),
@@ -69,7 +69,7 @@ public final class HttpPorts implements AutoCloseable {
                     new BridgeRoutes(bridges, clients));
             ports.open(
                     config.listenHttp(),
-                    FileDescriptors.HTTP_PORT,
+                    FileDescriptorShare.HTTP_PORT,
                     rpc.services().budget(),
                     tls,
                     hosts,
@@ -79,7 +79,7 @@ public final class HttpPorts implements AutoCloseable {
                 .monitoring()
                 .ifPresent(address -> ports.open(
                         address,
-                        FileDescriptors.MONITORING_PORT,
+                        FileDescriptorShare.MONITORING_PORT,
                         monitoringBudget(),
                         NodeTls.OFF,
                         hosts,
@@ -94,7 +94,12 @@ public final class HttpPorts implements AutoCloseable {
         config.http()
                 .monitoring()
                 .ifPresent(address -> ports.open(
-                        address, FileDescriptors.MONITORING_PORT, monitoringBudget(), NodeTls.OFF, List.of(), router));
+                        address,
+                        FileDescriptorShare.MONITORING_PORT,
+                        monitoringBudget(),
+                        NodeTls.OFF,
+                        List.of(),
+                        router));
         return ports;
     }
 
@@ -108,7 +113,7 @@ public final class HttpPorts implements AutoCloseable {
 
     private void open(
             HostPort address,
-            FileDescriptors share,
+            FileDescriptorShare share,
             MemoryBudget budget,
             NodeTls tls,
             Collection<String> hosts,

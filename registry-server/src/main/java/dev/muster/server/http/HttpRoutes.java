@@ -6,9 +6,9 @@ import dev.muster.bridge.BridgeCaller;
 import dev.muster.server.metrics.MetricsPage;
 import dev.muster.server.metrics.Probes;
 import dev.muster.server.metrics.ServicesPage;
-import dev.muster.server.replica.CatchUp;
+import dev.muster.server.replica.CatchUpTracker;
+import dev.muster.server.rpc.BridgeCallerFactory;
 import dev.muster.server.rpc.LocalCalls;
-import dev.muster.server.rpc.LocalClients;
 import dev.muster.server.rpc.access.LocalCaller;
 import dev.muster.v1.StatusResponse;
 import io.netty.handler.codec.http.HttpMethod;
@@ -39,7 +39,7 @@ public final class HttpRoutes {
             MetricsPage metrics,
             Function<String, CompletableFuture<ServicesPage.Content>> census,
             Probes probes,
-            LocalClients clients,
+            BridgeCallerFactory clients,
             Router.Handler otherPaths) {
         List<ApiRoute> api = api(new RegistryCalls(calls), status, clients.catchUp(), clients::client);
         // Created lazily, because it would delay the start of the node.
@@ -60,7 +60,7 @@ public final class HttpRoutes {
                     api(
                             new RegistryCalls(none),
                             address -> CompletableFuture.failedFuture(new IllegalStateException("no node")),
-                            new CatchUp(),
+                            new CatchUpTracker(),
                             caller -> {
                                 throw new IllegalStateException("no node");
                             }),
@@ -71,7 +71,7 @@ public final class HttpRoutes {
     private static List<ApiRoute> api(
             RegistryCalls registry,
             Function<String, CompletableFuture<StatusResponse>> status,
-            CatchUp catchUp,
+            CatchUpTracker catchUp,
             Function<LocalCaller, BridgeCaller> clients) {
         List<ApiRoute> api = new ArrayList<>(ApiRoutes.create(registry));
         api.add(ApiRoute.plain(

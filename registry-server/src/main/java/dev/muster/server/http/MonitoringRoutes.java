@@ -9,7 +9,7 @@ import dev.muster.server.metrics.Probes.Check;
 import dev.muster.server.metrics.ServicesPage;
 import dev.muster.server.replica.Failures;
 import dev.muster.server.replica.ReplicaException;
-import dev.muster.server.rpc.LocalClients;
+import dev.muster.server.rpc.BridgeCallerFactory;
 import dev.muster.v1.Reason;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
@@ -57,7 +57,7 @@ final class MonitoringRoutes {
     }
 
     static List<Router.Route> create(MetricsPage metrics, Probes probes) {
-        SharedScrapes scrapes = new SharedScrapes(metrics, RENDERER);
+        ScrapeCoalescer scrapes = new ScrapeCoalescer(metrics, RENDERER);
         Router.Route page =
                 Router.Route.of(HttpMethod.GET, "/metrics", (exchange, variables) -> respond(exchange, scrapes));
         return Stream.concat(Stream.of(page), probes(probes).stream()).toList();
@@ -68,8 +68,8 @@ final class MonitoringRoutes {
      * has caught up after its start.
      */
     static Router.Route services(
-            LocalClients clients, Function<String, CompletableFuture<ServicesPage.Content>> census) {
-        UnappliedSelector selector = new UnappliedSelector("/metrics/services");
+            BridgeCallerFactory clients, Function<String, CompletableFuture<ServicesPage.Content>> census) {
+        SelectorWarningLogger selector = new SelectorWarningLogger("/metrics/services");
         return Router.Route.of(HttpMethod.GET, "/metrics/services", (exchange, variables) -> {
             String identity = clients.client(exchange.caller()).view().identity();
             boolean hasSelector = exchange.parameters().containsKey("selector");
@@ -97,7 +97,7 @@ final class MonitoringRoutes {
         return List.of(probe("/livez", probes::live), probe("/readyz", probes::ready));
     }
 
-    private static void respond(Exchange exchange, SharedScrapes scrapes) {
+    private static void respond(Exchange exchange, ScrapeCoalescer scrapes) {
         try {
             CompletableFuture<MetricsPage.Page> next = scrapes.next(MetricsFormat.accepted(
                     exchange.header(HttpHeaderNames.ACCEPT).orElse("")));

@@ -6,16 +6,16 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.muster.bridge.BridgeCaller;
-import dev.muster.bridge.View;
+import dev.muster.bridge.ClientView;
 import dev.muster.config.HostPort;
 import dev.muster.config.node.Ports;
-import dev.muster.core.Locks;
+import dev.muster.core.LockInstanceNames;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.response.Body;
-import dev.muster.response.Texts;
+import dev.muster.response.LazyTexts;
 import dev.muster.selector.MetadataSelector;
 import dev.muster.server.http.json.JsonSchema;
-import dev.muster.server.replica.CatchUp;
+import dev.muster.server.replica.CatchUpTracker;
 import dev.muster.server.rpc.access.LocalCaller;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.Consistency;
@@ -64,8 +64,9 @@ final class PrometheusTargets {
         }
     }
 
-    static List<ApiRoute> routes(RegistryCalls calls, CatchUp catchUp, Function<LocalCaller, BridgeCaller> clients) {
-        UnappliedSelector warnings = new UnappliedSelector("/v1/prometheus/services");
+    static List<ApiRoute> routes(
+            RegistryCalls calls, CatchUpTracker catchUp, Function<LocalCaller, BridgeCaller> clients) {
+        SelectorWarningLogger warnings = new SelectorWarningLogger("/v1/prometheus/services");
         return List.of(
                 ApiRoute.plain(
                         "/v1/prometheus/services",
@@ -113,7 +114,7 @@ final class PrometheusTargets {
      * the rate limit as for any other call.
      */
     private static void services(
-            RegistryCalls calls, Exchange exchange, BridgeCaller client, UnappliedSelector warnings) {
+            RegistryCalls calls, Exchange exchange, BridgeCaller client, SelectorWarningLogger warnings) {
         Wanted wanted = Wanted.by(exchange);
         String namespace = parameter(exchange, "namespace", "");
         ListServicesRequest request = ListServicesRequest.newBuilder()
@@ -126,16 +127,17 @@ final class PrometheusTargets {
                 warnings.warn("it is invalid; see the label __meta_muster_selector_error of the targets");
             }
             wanted.selector().warning().ifPresent(warnings::warnOfMeaning);
-            View view = client.currentView();
+            ClientView view = client.currentView();
             Iterable<ServiceEntry> services =
                     namespace.isEmpty() ? view.state().catalog().services() : view.services(namespace);
-            Iterable<String> targets = Texts.each(
+            Iterable<String> targets = LazyTexts.each(
                     services,
-                    service -> view.includes(service.name()) && !(namespace.isEmpty() && Locks.isLock(service))
+                    service -> view.includes(service.name())
+                                    && !(namespace.isEmpty() && LockInstanceNames.isLock(service))
                             ? Lists.transform(service.instances(), instance -> targets(instance.toInstance(), wanted))
                             : List.of(""));
             long heldBytes = namespace.isEmpty() ? 0 : (long) Body.REFERENCE_BYTES * admitted.getTotal();
-            exchange.respond(Response.json(Body.streamed(Texts.list("[", targets, ",", "]\n"), heldBytes)));
+            exchange.respond(Response.json(Body.streamed(LazyTexts.list("[", targets, ",", "]\n"), heldBytes)));
         });
     }
 

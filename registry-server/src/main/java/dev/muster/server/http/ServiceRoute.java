@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.http;
 
-import dev.muster.config.Values;
+import dev.muster.config.ValueParsers;
 import dev.muster.core.Rejection;
 import dev.muster.v1.Header;
 import dev.muster.v1.LookupRequest;
@@ -39,7 +39,7 @@ final class ServiceRoute implements Router.Handler {
     public void handle(Exchange exchange, Map<String, String> variables) {
         Parameters parameters = Parameters.of(exchange, variables);
         Header from = parameters.take("index", ServiceRoute::position).orElse(Header.getDefaultInstance());
-        Optional<Duration> wait = parameters.take("wait", Values.duration(Duration.ZERO, MAX_WAIT));
+        Optional<Duration> wait = parameters.take("wait", ValueParsers.duration(Duration.ZERO, MAX_WAIT));
         LookupRequest request = parameters.toRequest(LookupRequest.getDefaultInstance());
         if (ServerSentEvents.requestedBy(exchange)) {
             if (!request.getSelector().isEmpty()) {

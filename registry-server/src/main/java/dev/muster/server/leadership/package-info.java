@@ -25,7 +25,7 @@
  * <ul>
  *   <li><b>Stalled commits</b> ({@code CommitProgress}): entries reach no majority, or writes make no progress for 5 s
  *       for any other reason. This fault stops writes. Way: election. Backoff: 4 s to 10 min.
- *   <li><b>Unreachable client port</b> ({@code UnreachableLeader}): no majority reaches the port. This fault stops the
+ *   <li><b>Unreachable client port</b> ({@code UnreachableLeaderDetector}): no majority reaches the port. This fault stops the
  *       service. Way: transfer to a member whose port answers. Backoff: 4 s to 10 min.
  *   <li><b>Failed self-check</b> ({@code SelfProbe}): disk or client port have not answered the node for 5 s. This
  *       fault stops the service. Way: transfer. Backoff: 4 s to 10 min.

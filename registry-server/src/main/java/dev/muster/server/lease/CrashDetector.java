@@ -71,7 +71,7 @@ public final class CrashDetector implements ReplicaListener {
     private final EventLoop loop;
     private final Duration firstGrace;
     private final Runnable onFalseSuspicion;
-    private final DisconnectBurst burst;
+    private final DisconnectBurstDetector burst;
     private final Map<Long, Client> clients = new HashMap<>();
 
     /** The disconnect report of each session whose client has not reconnected, by session id. */
@@ -101,7 +101,7 @@ public final class CrashDetector implements ReplicaListener {
         this.loop = loop;
         this.firstGrace = firstGrace;
         this.onFalseSuspicion = onFalseSuspicion;
-        this.burst = new DisconnectBurst(firstGrace.multipliedBy(2));
+        this.burst = new DisconnectBurstDetector(firstGrace.multipliedBy(2));
     }
 
     /** Records that this leader has accepted a stream of the session, which lasts until {@code end} completes. */

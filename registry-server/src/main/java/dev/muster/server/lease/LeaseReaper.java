@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.lease;
 
-import dev.muster.core.Locks;
+import dev.muster.core.LockInstanceNames;
 import dev.muster.core.RegistryState;
 import dev.muster.core.event.EventRecord;
 import dev.muster.core.event.EventRing;
@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>If the process was suspended, it received no keep-alives in that time. The reaper extends every lease by that
  *       time.
  *   <li>Leases restored from a backup get extra time, in each term that begins while locks are still paused after the restore.
- *   <li>No lease expires while a fleet of clients is reconnecting; {@link ReconnectStorm} limits that time.
+ *   <li>No lease expires while a fleet of clients is reconnecting; {@link ReconnectStormExpiryDelay} limits that time.
  *   <li>No lease expires while the client port is unreachable, or the links of the leader are full; {@link ExpiryPause} limits that time.
  *   <li>After a restart of a majority, leases stay until their owners can have found the nodes; {@link RestartWait} limits that time.
  * </ul>
@@ -88,7 +88,7 @@ public final class LeaseReaper implements ReplicaListener {
     private final AtomicBoolean asleep = new AtomicBoolean();
     private final Deadlines deadlines = new Deadlines();
     private final List<Runnable> outcomeListeners = new ArrayList<>();
-    private final MajorityRestart restart;
+    private final MajorityRestartDetector restart;
     private final RestartWait restartWait;
     private long term;
     /** The epoch of the last processed event. */
@@ -100,14 +100,14 @@ public final class LeaseReaper implements ReplicaListener {
     private long lastTick;
     private long lastMemberCheck;
     private ExpiryPause pause;
-    private ReconnectStorm storm = new ReconnectStorm(List.of(), 0);
+    private ReconnectStormExpiryDelay storm = new ReconnectStormExpiryDelay(List.of(), 0);
 
     private LeaseReaper(
             Replica replica,
             EventLoop loop,
             LongConsumer expired,
             BooleanSupplier isUnreachable,
-            UnfinishedWaits unfinished,
+            InterruptedWaitCounter unfinished,
             Consumer<String> reports) {
         this.replica = replica;
         this.loop = loop;
@@ -115,7 +115,7 @@ public final class LeaseReaper implements ReplicaListener {
         this.expired = expired;
         this.renewalsAreBlocked = () -> isUnreachable.getAsBoolean() || replica.confirmsLate();
         this.pause = new ExpiryPause(renewalsAreBlocked);
-        this.restart = new MajorityRestart(replica, loop);
+        this.restart = new MajorityRestartDetector(replica, loop);
         this.restartWait = new RestartWait(restart, unfinished, reports, loop);
     }
 
@@ -131,7 +131,7 @@ public final class LeaseReaper implements ReplicaListener {
             EventLoop loop,
             LongConsumer expired,
             BooleanSupplier isUnreachable,
-            UnfinishedWaits unfinished,
+            InterruptedWaitCounter unfinished,
             Consumer<String> reports) {
         LeaseReaper reaper = new LeaseReaper(replica, loop, expired, isUnreachable, unfinished, reports);
         replica.addListener(reaper);
@@ -253,7 +253,7 @@ public final class LeaseReaper implements ReplicaListener {
             lastTick = loop.nanos();
             lastMemberCheck = lastTick;
             scan(replica.state());
-            storm = new ReconnectStorm(replica.state().sessions().all(), lastTick);
+            storm = new ReconnectStormExpiryDelay(replica.state().sessions().all(), lastTick);
             pause = new ExpiryPause(renewalsAreBlocked);
             deadlines.expectReturns();
         }
@@ -283,7 +283,7 @@ public final class LeaseReaper implements ReplicaListener {
     }
 
     private void checkMembers(long now) {
-        if (replica.state().sessions().size() >= ReturningSessions.FLEET
+        if (replica.state().sessions().size() >= SessionReconnectTracker.FLEET
                 && now - lastMemberCheck >= MEMBER_CHECK_INTERVAL.toNanos()) {
             lastMemberCheck = now;
             var unused = replica.answeringMembers()
@@ -385,13 +385,14 @@ public final class LeaseReaper implements ReplicaListener {
     }
 
     private void scan(RegistryState state) {
-        boolean isRestored = state.leases().get(Locks.PAUSE_LEASE) != null && deadlines.get(Locks.PAUSE_LEASE) == null;
+        boolean isRestored = state.leases().get(LockInstanceNames.PAUSE_LEASE) != null
+                && deadlines.get(LockInstanceNames.PAUSE_LEASE) == null;
         deadlines.retain(id -> state.leases().get(id) != null);
         for (Lease lease : state.leases().all()) {
             put(state, lease);
         }
         if (isRestored) {
-            deadlines.renew(id -> id != Locks.PAUSE_LEASE, loop.nanos() + RESTORE_GRACE.toNanos());
+            deadlines.renew(id -> id != LockInstanceNames.PAUSE_LEASE, loop.nanos() + RESTORE_GRACE.toNanos());
         }
         processedEpoch = state.epochId();
         processedSequence = state.events().lastSequence();

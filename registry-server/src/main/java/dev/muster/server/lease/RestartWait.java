@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.lease;
 
-import dev.muster.core.Locks;
+import dev.muster.core.LockInstanceNames;
 import dev.muster.core.RegistryState;
 import dev.muster.server.task.EventLoop;
 import dev.muster.server.task.OnDemandTimer;
@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Postpones the expiry of overdue leases after a majority of the nodes has restarted ({@link MajorityRestart}), to wait for their
+ * Postpones the expiry of overdue leases after a majority of the nodes has restarted ({@link MajorityRestartDetector}), to wait for their
  * clients. The nodes may have new addresses, which clients learn only when their DNS caches expire. Unlike a
- * {@link ReconnectStorm}, the wait concerns only leases that no leader has seen renewed since, and none that carries a lock.
+ * {@link ReconnectStormExpiryDelay}, the wait concerns only leases that no leader has seen renewed since, and none that carries a lock.
  * Confined to the event loop.
  *
  * <p>A lease or session under which a lock is registered directly does not wait, so its instances end with the lock.
@@ -33,8 +33,8 @@ final class RestartWait {
      */
     private static final Duration STEP = Duration.ofSeconds(1);
 
-    private final MajorityRestart restart;
-    private final UnfinishedWaits unfinished;
+    private final MajorityRestartDetector restart;
+    private final InterruptedWaitCounter unfinished;
     private final Consumer<String> reports;
     private final EventLoop loop;
     private final OnDemandTimer checks;
@@ -45,7 +45,11 @@ final class RestartWait {
     private boolean waits;
     private long lastSurvey;
 
-    RestartWait(MajorityRestart restart, UnfinishedWaits unfinished, Consumer<String> reports, EventLoop loop) {
+    RestartWait(
+            MajorityRestartDetector restart,
+            InterruptedWaitCounter unfinished,
+            Consumer<String> reports,
+            EventLoop loop) {
         this.restart = restart;
         this.unfinished = unfinished;
         this.reports = reports;
@@ -73,7 +77,7 @@ final class RestartWait {
         restart.awaitOnly(deadlines
                 .absent(now + restart.remainingNanos(now))
                 .filter(restart::awaits)
-                .limit(MajorityRestart.MAX_TOLD_LEASES + 1)
+                .limit(MajorityRestartDetector.MAX_TOLD_LEASES + 1)
                 .toList());
     }
 
@@ -113,8 +117,8 @@ final class RestartWait {
     }
 
     private static boolean concernsLocks(long lease, RegistryState state) {
-        return lease == Locks.PAUSE_LEASE
+        return lease == LockInstanceNames.PAUSE_LEASE
                 || state.catalog().servicesUnderLease(lease).keySet().stream()
-                        .anyMatch(service -> service.namespace().equals(Locks.NAMESPACE));
+                        .anyMatch(service -> service.namespace().equals(LockInstanceNames.NAMESPACE));
     }
 }

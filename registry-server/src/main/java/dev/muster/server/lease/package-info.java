@@ -6,22 +6,22 @@
  *
  * <h2>Delayed expiries</h2>
  *
- * <p>A new leader delays lease expiry while sessions reconnect ({@code ReturningSessions}). With 10,000 sessions
+ * <p>A new leader delays lease expiry while sessions reconnect ({@code SessionReconnectTracker}). With 10,000 sessions
  * missing, the grace period is 50 s: 5 ms for each missing session, or none if fewer than 100 are missing. Once 100
  * sessions have reconnected, the delay lasts as long as the latest 100 reconnects fall within a sliding window. That
  * window is the longest of the grace period, 5 s, and half the time from the election to the first of those reconnects.
- * The delay ends after 2 minutes at most. {@code ReconnectStorm} also delays expiries after the loss of a follower, and
+ * The delay ends after 2 minutes at most. {@code ReconnectStormExpiryDelay} also delays expiries after the loss of a follower, and
  * while many sessions renew late.
  *
  * <p>After a restart of a majority (docs/reference/outages.md#when-a-majority-restarts), {@code RestartWait} postpones
- * the expiry of each absent lease. {@code MajorityRestart} detects that case: a restarted node tells the members which
+ * the expiry of each absent lease. {@code MajorityRestartDetector} detects that case: a restarted node tells the members which
  * terms began while it was away, and a majority has missed the same term. These notices also carry the rest of the wait
  * and the absent leases. They are pings of the Raft port, so the log and the feature level do not change.
  *
  * <h2>Crash detection</h2>
  *
  * <ol>
- *   <li>At the node that has the client's connection, {@code CloseOrigin} knows which side has closed it, and
+ *   <li>At the node that has the client's connection, {@code ConnectionCloseObserver} knows which side has closed it, and
  *       {@code DisconnectReporter} tells the leader.
  *   <li>{@code CrashDetector} waits for the grace. If the session has no stream then, it submits
  *       {@code SuspectSession}.

@@ -2,8 +2,8 @@
 package dev.muster.server.lock;
 
 import dev.muster.core.Limits;
+import dev.muster.core.LockInstanceNames;
 import dev.muster.core.LockState;
-import dev.muster.core.Locks;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.lock.LockHold;
@@ -41,11 +41,11 @@ final class LockPages {
      */
     private static SortedSet<String> names(RegistryState state, String after, int count, Predicate<String> visible) {
         SortedSet<String> names = new TreeSet<>();
-        for (ServiceEntry service : state.catalog().servicesAfter(Locks.NAMESPACE, after)) {
-            if (names.size() == count || !service.namespace().equals(Locks.NAMESPACE)) {
+        for (ServiceEntry service : state.catalog().servicesAfter(LockInstanceNames.NAMESPACE, after)) {
+            if (names.size() == count || !service.namespace().equals(LockInstanceNames.NAMESPACE)) {
                 break;
             }
-            if (service.instance(Locks.HOLDER) != null && visible.test(service.service())) {
+            if (service.instance(LockInstanceNames.HOLDER) != null && visible.test(service.service())) {
                 names.add(service.service());
             }
         }

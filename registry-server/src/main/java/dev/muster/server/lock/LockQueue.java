@@ -46,7 +46,7 @@ final class LockQueue {
 
     private final String name;
     private final TermCommandSubmitter log;
-    private final WatchedLocks watched;
+    private final LockTurnScheduler watched;
     private final EventLoop loop;
     private final BiConsumer<LockQueue, Boolean> attend;
 
@@ -73,7 +73,7 @@ final class LockQueue {
     LockQueue(
             String name,
             TermCommandSubmitter log,
-            WatchedLocks watched,
+            LockTurnScheduler watched,
             EventLoop loop,
             BiConsumer<LockQueue, Boolean> attend) {
         this.name = name;
@@ -303,7 +303,7 @@ final class LockQueue {
     private void endHold(Command.Builder command, Consumer<Result> onSettled) {
         long now = loop.nanos();
         if (watched.beginTurn(name, now)) {
-            schedule(WatchedLocks.TURN, this::advance);
+            schedule(LockTurnScheduler.TURN, this::advance);
             write(command, null, onSettled);
         } else {
             write(command, waiters.next(now), onSettled);
@@ -312,7 +312,7 @@ final class LockQueue {
 
     /**
      * Grants a free lock to the next waiter. While the lock is deliberately left free for clients that only watch it
-     * ({@link WatchedLocks}), it is granted only if the wait time of that waiter is over.
+     * ({@link LockTurnScheduler}), it is granted only if the wait time of that waiter is over.
      */
     private void grantFreeLock(long now) {
         Waiter first = waiters.next(now);

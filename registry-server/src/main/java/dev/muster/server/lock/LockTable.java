@@ -64,8 +64,8 @@ public final class LockTable implements ReplicaListener {
     /** The queues that have to advance after each state change. */
     private final Set<LockQueue> attentive = new LinkedHashSet<>();
 
-    private final WatchedLocks watched = new WatchedLocks();
-    private final ReleasedContenders released = new ReleasedContenders();
+    private final LockTurnScheduler watched = new LockTurnScheduler();
+    private final LateAcquireFilter released = new LateAcquireFilter();
     private volatile boolean anyAttentive;
     /** Null unless this node is the leader. */
     private @Nullable TermCommandSubmitter log;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.lock;
 
-import dev.muster.core.Locks;
+import dev.muster.core.LockInstanceNames;
 import dev.muster.internal.v1.ReportWatchedLocksRequest;
 import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.Replica;
@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Tells the leader which locks the clients of this node watch; see {@code WatchedLocks}. Silent while they watch none. */
+/** Tells the leader which locks the clients of this node watch; see {@code LockTurnScheduler}. Silent while they watch none. */
 public final class WatchReporter {
     static final Duration INTERVAL = Duration.ofSeconds(1);
 
@@ -29,7 +29,7 @@ public final class WatchReporter {
     public static void start(
             Replica replica, Supplier<List<String>> watched, LockTable own, Sender sender, EventLoop loop) {
         loop.every(INTERVAL, () -> {
-            if (replica.state().featureLevel() >= Locks.FEATURE_LEVEL) {
+            if (replica.state().featureLevel() >= LockInstanceNames.FEATURE_LEVEL) {
                 report(watched.get(), replica.leadership(), own, sender);
             }
         });

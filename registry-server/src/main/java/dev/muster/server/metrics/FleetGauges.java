@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.metrics;
 
-import dev.muster.server.fleet.Census;
+import dev.muster.server.fleet.FleetCountsSnapshot;
 import dev.muster.server.fleet.IncidentCounts;
 import dev.muster.server.fleet.InstanceState;
 import dev.muster.v1.Condition;
@@ -18,7 +18,7 @@ final class FleetGauges {
     private FleetGauges() {}
 
     /** Returns the gauges. Without a census, their values are NaN. */
-    static MetricSnapshots gauges(@Nullable Census census) {
+    static MetricSnapshots gauges(@Nullable FleetCountsSnapshot census) {
         GaugeSnapshot.Builder services =
                 gauge("muster_fleet_services", "Services by their condition, also those that have lost all instances.");
         GaugeSnapshot.Builder hosts =
@@ -52,7 +52,7 @@ final class FleetGauges {
                 services.build(), hosts.build(), instances.build(), complete.build(), incidents.build());
     }
 
-    private static long count(List<? extends Census.Row<?>> rows, Condition condition) {
+    private static long count(List<? extends FleetCountsSnapshot.Row<?>> rows, Condition condition) {
         return rows.stream().filter(row -> row.condition() == condition).count();
     }
 
@@ -61,7 +61,7 @@ final class FleetGauges {
     }
 
     private static GaugeDataPointSnapshot point(
-            @Nullable Census census, Labels labels, ToDoubleFunction<Census> value) {
+            @Nullable FleetCountsSnapshot census, Labels labels, ToDoubleFunction<FleetCountsSnapshot> value) {
         return GaugeDataPointSnapshot.builder()
                 .labels(labels)
                 .value(census == null ? Double.NaN : value.applyAsDouble(census))

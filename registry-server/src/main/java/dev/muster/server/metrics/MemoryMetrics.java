@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.metrics;
 
+import dev.muster.memory.BudgetCategory;
 import dev.muster.memory.CircuitBreaker;
 import dev.muster.memory.MemoryBudget;
-import dev.muster.memory.Use;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -22,12 +22,13 @@ public final class MemoryMetrics {
         factory.gauge(
                 "muster_memory_budget_used_bytes",
                 "The estimated memory that counts against the budget: clients, requests, answers or caches.",
-                series -> Stream.of(Use.values()).forEach(use -> series.call((double) budget.used(use), use.label())),
+                series -> Stream.of(BudgetCategory.values())
+                        .forEach(use -> series.call((double) budget.used(use), use.label())),
                 "use");
         factory.counter(
                 "muster_memory_refusals_total",
                 "Demands for memory that the budget or the circuit breaker has refused or delayed.",
-                series -> Stream.of(Use.values())
+                series -> Stream.of(BudgetCategory.values())
                         .forEach(use -> series.call((double) budget.shortages().refusals(use), use.label())),
                 "use");
         factory.counter(

@@ -4,10 +4,10 @@ package dev.muster.server.metrics;
 import com.google.common.collect.Streams;
 import dev.muster.bridge.RunningCheckers;
 import dev.muster.core.RegistryState;
-import dev.muster.server.backup.BackupFolders;
+import dev.muster.server.backup.BackupFolderCounter;
 import dev.muster.server.check.CheckCensus;
-import dev.muster.server.fleet.Census;
 import dev.muster.server.fleet.Fleet;
+import dev.muster.server.fleet.FleetCountsSnapshot;
 import dev.muster.server.fleet.VisibleFleet;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.v1.ExpiringCredential;
@@ -92,8 +92,8 @@ public final class NodeMetrics {
                 "muster_backups",
                 "Directories with regular backups that are listed, by the result of the last attempt.",
                 series -> {
-                    BackupFolders.Regular counts =
-                            BackupFolders.regular(state.get().catalog());
+                    BackupFolderCounter.Regular counts =
+                            BackupFolderCounter.regular(state.get().catalog());
                     series.call(counts.good(), "good");
                     series.call(counts.failing(), "failing");
                 },
@@ -101,14 +101,14 @@ public final class NodeMetrics {
         factory.gauge(
                 "muster_backup_due_timestamp_seconds",
                 "When the next regular backup is or was due, in the directory where that is earliest. 0 without such backups.",
-                series -> series.call(
-                        (double) BackupFolders.regular(state.get().catalog()).due()));
+                series -> series.call((double)
+                        BackupFolderCounter.regular(state.get().catalog()).due()));
         factory.gauge(
                 "muster_followed_backups",
                 "Directories of followed backups, by whether they keep up, are behind, or have lost their process.",
                 series -> {
-                    BackupFolders.Followed counts =
-                            BackupFolders.followed(state.get().catalog());
+                    BackupFolderCounter.Followed counts =
+                            BackupFolderCounter.followed(state.get().catalog());
                     series.call(counts.current(), "current");
                     series.call(counts.stale(), "stale");
                     series.call(counts.ended(), "ended");
@@ -124,7 +124,8 @@ public final class NodeMetrics {
         SiteGauges.add(factory, () -> state.get());
         new KeyspaceGauges(() -> state.get(), () -> clock.getAsLong()).addTo(factory);
         registry.register(status);
-        registry.register(new SlowGauges<>(() -> census("", Census::ofAll), FleetGauges::gauges, System::nanoTime));
+        registry.register(
+                new SlowGauges<>(() -> census("", FleetCountsSnapshot::ofAll), FleetGauges::gauges, System::nanoTime));
         registry.register(new SlowGauges<>(this::openProblems, ProblemGauges::gauges, System::nanoTime));
         Info.builder()
                 .name("muster_build_info")
@@ -149,7 +150,7 @@ public final class NodeMetrics {
     }
 
     private void addAbsences(MetricFactory factory) {
-        MaintenanceAbsences absences = new MaintenanceAbsences(() -> state.get());
+        MaintenanceAbsenceCounter absences = new MaintenanceAbsenceCounter(() -> state.get());
         factory.gauge(
                 "muster_maintenance_absent_instances",
                 "Instances that have left during maintenance that still lasts.",
@@ -190,7 +191,7 @@ public final class NodeMetrics {
         return census(
                 identity,
                 visible -> new ServicesPage.Content(
-                        Census.of(visible), maySeeClients.test(identity) ? credentials.get() : List.of()));
+                        FleetCountsSnapshot.of(visible), maySeeClients.test(identity) ? credentials.get() : List.of()));
     }
 
     private <T> CompletableFuture<T> census(String identity, Function<VisibleFleet, T> count) {

@@ -5,7 +5,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import dev.muster.core.name.ServiceName;
 import dev.muster.response.Body;
-import dev.muster.server.fleet.Census;
+import dev.muster.server.fleet.FleetCountsSnapshot;
 import dev.muster.server.fleet.InstanceState;
 import dev.muster.v1.ExpiringCredential;
 import java.util.LinkedHashMap;
@@ -31,7 +31,7 @@ public final class ServicesPage {
      *
      * @param credentials those of clients that expire soon, the first to expire first
      */
-    public record Content(Census census, List<ExpiringCredential> credentials) {}
+    public record Content(FleetCountsSnapshot census, List<ExpiringCredential> credentials) {}
 
     private ServicesPage() {}
 
@@ -40,7 +40,7 @@ public final class ServicesPage {
     }
 
     public static Body of(Content content, List<String> comments) {
-        Census census = content.census();
+        FleetCountsSnapshot census = content.census();
         return Body.streamed(
                 Iterables.concat(
                         Lists.transform(comments, comment -> "# " + comment + "\n"),
@@ -66,7 +66,8 @@ public final class ServicesPage {
         return lines.isEmpty() ? List.of() : List.of(head(CREDENTIAL, help) + String.join("", lines.values()));
     }
 
-    private static <N> Iterable<String> families(String noun, List<Census.Row<N>> rows, Function<N, String> labels) {
+    private static <N> Iterable<String> families(
+            String noun, List<FleetCountsSnapshot.Row<N>> rows, Function<N, String> labels) {
         String condition = "muster_" + noun + "_condition";
         String instances = "muster_" + noun + "_instances";
         return Iterables.concat(
@@ -82,7 +83,7 @@ public final class ServicesPage {
                 Lists.transform(rows, row -> states(instances, labels.apply(row.name()), row)));
     }
 
-    private static String states(String metric, String labels, Census.Row<?> row) {
+    private static String states(String metric, String labels, FleetCountsSnapshot.Row<?> row) {
         return FleetLabels.STATES.stream()
                 .filter(state -> state == InstanceState.SERVING || row.count(state) > 0)
                 .map(state -> line(metric, labels, label("state", FleetLabels.of(state)), row.count(state)))

@@ -2,11 +2,11 @@
 package dev.muster.server.metrics;
 
 import dev.muster.config.site.FailoverReport;
-import dev.muster.config.site.Mirrors;
+import dev.muster.config.site.MirrorNames;
 import dev.muster.config.site.SiteReport;
 import dev.muster.config.site.SiteState;
 import dev.muster.config.system.SystemNames;
-import dev.muster.core.Locks;
+import dev.muster.core.LockInstanceNames;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
@@ -51,7 +51,7 @@ final class SiteGauges {
                 "muster_site_failovers",
                 "Local services that have instances of other sites, by their rule: below or always.",
                 series -> {
-                    List<FailoverReport> all = reports(current.get(), Mirrors.FAILOVERS)
+                    List<FailoverReport> all = reports(current.get(), MirrorNames.FAILOVERS)
                             .map(each -> FailoverReport.of(each.toInstance().getMetadataMap()))
                             .toList();
                     int always =
@@ -64,15 +64,15 @@ final class SiteGauges {
 
     /** Returns the reports of the sites. Their number is capped, to bound the series if another program registers such instances. */
     private static List<SiteReport> sites(RegistryState registry) {
-        return reports(registry, Mirrors.SITES)
-                .limit(Mirrors.MAX_SITES)
+        return reports(registry, MirrorNames.SITES)
+                .limit(MirrorNames.MAX_SITES)
                 .map(each -> SiteReport.of(
                         each.id(), each.serving(), each.toInstance().getMetadataMap()))
                 .toList();
     }
 
     private static boolean isAttended(RegistryState registry) {
-        return registry.catalog().instance(Locks.key(Mirrors.LOCK)) != null;
+        return registry.catalog().instance(LockInstanceNames.key(MirrorNames.LOCK)) != null;
     }
 
     private static Stream<InstanceRecord> reports(RegistryState registry, String name) {

@@ -31,7 +31,7 @@ final class LeaderPortProbe {
     private final Replica replica;
     private final ClientPortTester probes;
     private final Platform platform;
-    private final ReachedMembers reached;
+    private final ReachableMemberFinder reached;
     private final LoadAwareTicks ticks;
     private final AtomicLong unansweredInTerm = new AtomicLong();
     private volatile Doubt doubt = new Doubt(0, 0);
@@ -45,7 +45,7 @@ final class LeaderPortProbe {
         this.replica = replica;
         this.probes = new ClientPortTester(connector);
         this.platform = platform;
-        this.reached = new ReachedMembers(replica, probes);
+        this.reached = new ReachableMemberFinder(replica, probes);
         this.ticks = new LoadAwareTicks(platform, TICK, this::tick);
     }
 

@@ -16,7 +16,7 @@
  * that the leader closes, proves that the port is reachable.
  *
  * <p>When so many members complain that the rest are no majority, {@code ExpiryPause} suspends expiries.
- * {@code UnreachableLeader} then reports the fault, and proposes the members whose client ports answer as successors. A node
+ * {@code UnreachableLeaderDetector} then reports the fault, and proposes the members whose client ports answer as successors. A node
  * whose threads lag, or whose new connections queue up, neither complains nor steps down ({@code LoadAwareTicks}). During
  * congestion, complaints only suspend expiries.
  *

@@ -24,11 +24,11 @@ import dev.muster.server.raft.replication.CommitStall;
 import dev.muster.server.raft.transport.PingTopic;
 import dev.muster.server.replica.Failures;
 import dev.muster.server.replica.Leadership;
-import dev.muster.server.replica.LocatedState;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.ReplicaListener;
+import dev.muster.server.replica.StateAtLogPosition;
 import dev.muster.server.replica.StateHashAt;
 import dev.muster.server.storage.DataFolder;
 import dev.muster.server.storage.StorageException;
@@ -127,7 +127,7 @@ public final class RaftReplica implements Replica {
     }
 
     @Override
-    public LocatedState located() {
+    public StateAtLogPosition located() {
         return parts.stateMachine.located();
     }
 

@@ -14,8 +14,8 @@ import dev.muster.server.raft.config.RaftOptions;
 import dev.muster.server.raft.election.Candidacy;
 import dev.muster.server.raft.election.ElectionTurns;
 import dev.muster.server.raft.election.LeaderLivenessProbe;
-import dev.muster.server.raft.election.PeerViews;
-import dev.muster.server.raft.election.SilentLeader;
+import dev.muster.server.raft.election.PeerObservationExchange;
+import dev.muster.server.raft.election.SilentLeaderDetector;
 import dev.muster.server.raft.gossip.MemberGossip;
 import dev.muster.server.raft.leader.CongestedLeader;
 import dev.muster.server.raft.leader.GroupAdmin;
@@ -50,11 +50,11 @@ import dev.muster.server.raft.transport.PeerConnector;
 import dev.muster.server.raft.transport.PeerLinkFactory;
 import dev.muster.server.raft.transport.PeerServer;
 import dev.muster.server.replica.Leadership;
-import dev.muster.server.replica.LocatedState;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaListener;
 import dev.muster.server.replica.ReplicaListeners;
+import dev.muster.server.replica.StateAtLogPosition;
 import dev.muster.server.storage.DataFolder;
 import dev.muster.server.storage.Identity;
 import dev.muster.server.task.Fatal;
@@ -265,9 +265,9 @@ final class ReplicaComponents {
     }
 
     private LeaderLivenessProbe createLeaderProbe() {
-        PeerViews views = new PeerViews(
+        PeerObservationExchange views = new PeerObservationExchange(
                 division, port(), pings, members, () -> located().state().featureLevel());
-        SilentLeader silence = new SilentLeader(
+        SilentLeaderDetector silence = new SilentLeaderDetector(
                 HeartbeatTimes.of(options.electionTimeoutMin()), timeouts, failoverTimings, views, System::nanoTime);
         views.serve(silence, timeouts.congestion(), turns, controller::onAskedToAbstain, listeners);
         return new LeaderLivenessProbe(
@@ -396,7 +396,7 @@ final class ReplicaComponents {
         return division;
     }
 
-    private LocatedState located() {
+    private StateAtLogPosition located() {
         return stateMachine.located();
     }
 

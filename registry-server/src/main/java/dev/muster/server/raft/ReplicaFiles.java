@@ -8,7 +8,7 @@ import dev.muster.server.raft.preflight.VoteRecord;
 import dev.muster.server.raft.preflight.VoteStore;
 import dev.muster.server.raft.snapshot.RestoreBootstrap;
 import dev.muster.server.raft.snapshot.SnapshotStore;
-import dev.muster.server.replica.LocatedState;
+import dev.muster.server.replica.StateAtLogPosition;
 import dev.muster.server.storage.DataFolder;
 import dev.muster.server.storage.DurableMark;
 import java.io.IOException;
@@ -34,7 +34,7 @@ final class ReplicaFiles {
      * The opened files and the newest snapshot. The snapshot is separate so that only the state machine retains its
      * state, which can be large.
      */
-    record Opened(ReplicaFiles files, Optional<LocatedState> stored) {}
+    record Opened(ReplicaFiles files, Optional<StateAtLogPosition> stored) {}
 
     private ReplicaFiles(
             DataFolder folder,
@@ -62,9 +62,11 @@ final class ReplicaFiles {
         RestoreBootstrap.installBackup(folder);
         SnapshotStore snapshots = new SnapshotStore(folder);
         expectedBytes.accept(snapshots.estimateNewest());
-        Optional<LocatedState> stored = Optional.ofNullable(snapshots.load());
+        Optional<StateAtLogPosition> stored = Optional.ofNullable(snapshots.load());
         List<String> repairs = StoragePreflight.check(
-                folder, durableMark.index(), stored.map(LocatedState::index).orElse(-1L));
+                folder,
+                durableMark.index(),
+                stored.map(StateAtLogPosition::index).orElse(-1L));
         return new Opened(new ReplicaFiles(folder, group, durableMark, snapshots, repairs), stored);
     }
 

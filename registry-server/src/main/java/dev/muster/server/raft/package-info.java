@@ -30,8 +30,8 @@
  *       {@code LiveTimeoutsTest#ratisFollowsTimeoutsThatChange}.
  *   <li>Ratis steps down after a pause that the followers tolerate. Workaround: {@code PauseTolerance}, by reflection.
  *       Test: {@code LiveTimeoutsTest#leaderStepsDownOnlyAfterAPauseBeyondTheLongerTimeout}.
- *   <li>Ratis can need two timeouts to miss a leader. Workaround: {@code SilentLeader}. Test:
- *       {@code SilentLeaderTest#aPausedProcessGetsTheWholeTimeoutAndOneHandshake}.
+ *   <li>Ratis can need two timeouts to miss a leader. Workaround: {@code SilentLeaderDetector}. Test:
+ *       {@code SilentLeaderDetectorTest#aPausedProcessGetsTheWholeTimeoutAndOneHandshake}.
  *   <li>Ratis grants crossing pre-votes, which splits the vote. Workaround: {@code ElectionTurns}. Test:
  *       {@code ElectionTurnsTest#oneOfTwoCrossingPreVotesIsGranted}.
  *   <li>Ratis votes only when its appenders have stopped. Workaround: {@code PeerAppender} stops without waiting. Test:

@@ -7,7 +7,7 @@ import dev.muster.files.DurableFile;
 import dev.muster.server.Logging;
 import dev.muster.server.config.ExitCode;
 import dev.muster.server.raft.config.RaftGroupConfig;
-import dev.muster.server.raft.state.Recovery;
+import dev.muster.server.raft.state.OfflineStateReader;
 import dev.muster.server.storage.DataFolder;
 import dev.muster.server.storage.Identity;
 import dev.muster.server.storage.StorageException;
@@ -88,7 +88,7 @@ public final class Main {
     private static void recover(RecoverArguments arguments, PrintStream out, PrintStream err) throws IOException {
         Path file = arguments.file();
         try (DataFolder folder = DataFolder.openReadOnly(arguments.data())) {
-            Recovery.RecoveredState recovered = Recovery.read(folder);
+            OfflineStateReader.RecoveredState recovered = OfflineStateReader.read(folder);
             recovered.damage().forEach(damage -> err.println("muster: damaged: " + damage));
             if (recovered.isIncomplete() && !arguments.upToDamage()) {
                 throw new StorageException(
@@ -111,7 +111,7 @@ public final class Main {
         }
     }
 
-    private static void write(Recovery.RecoveredState recovered, AtomicOutput draft) throws IOException {
+    private static void write(OfflineStateReader.RecoveredState recovered, AtomicOutput draft) throws IOException {
         SnapshotCodec.write(
                 recovered.state(),
                 new SnapshotCodec.Position(RaftGroupConfig.GROUP, recovered.term(), recovered.index()),

@@ -35,7 +35,7 @@ public interface Replica extends AutoCloseable {
     }
 
     /** The newest applied state with its position in the log. One volatile read. */
-    LocatedState located();
+    StateAtLogPosition located();
 
     /** The leader, as this node knows it. One volatile read. */
     Leadership leadership();

@@ -39,7 +39,7 @@ public final class SingleReplica implements Replica {
     private final ReplicaListeners listeners = new ReplicaListeners();
     private final ProgressWaiters revisions = new ProgressWaiters(() -> state().revision());
 
-    private volatile LocatedState located = new LocatedState(RegistryState.empty(), 0, 0);
+    private volatile StateAtLogPosition located = new StateAtLogPosition(RegistryState.empty(), 0, 0);
     private volatile Leadership leadership = Leadership.unknown(0);
     private volatile boolean closed;
 
@@ -106,7 +106,7 @@ public final class SingleReplica implements Replica {
     }
 
     @Override
-    public LocatedState located() {
+    public StateAtLogPosition located() {
         return located;
     }
 
@@ -215,10 +215,10 @@ public final class SingleReplica implements Replica {
     }
 
     private Result apply(Command command) {
-        LocatedState before = located;
+        StateAtLogPosition before = located;
         Outcome outcome = Registry.apply(before.state(), command, defect -> defects.add(before.index() + 1, defect));
         listeners.onEvents(outcome.events());
-        located = new LocatedState(outcome.state(), command.getStamp().getTerm(), before.index() + 1);
+        located = new StateAtLogPosition(outcome.state(), command.getStamp().getTerm(), before.index() + 1);
         revisions.onProgress(outcome.state().revision());
         listeners.onApplied(outcome.state());
         return outcome.result();

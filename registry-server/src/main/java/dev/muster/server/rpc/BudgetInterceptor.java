@@ -27,7 +27,7 @@ final class BudgetInterceptor implements ServerInterceptor {
     private final MemoryBudget budget;
     private final BiFunction<ServerCall<?, ?>, Metadata, Runnable> aborts;
 
-    /** {@code aborts} returns a task that ends a call and discards its buffers; see {@link CallAborts}. */
+    /** {@code aborts} returns a task that ends a call and discards its buffers; see {@link CallAborter}. */
     BudgetInterceptor(MemoryBudget budget, BiFunction<ServerCall<?, ?>, Metadata, Runnable> aborts) {
         this.budget = budget;
         this.aborts = aborts;

@@ -30,7 +30,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Counts the messages of a call in the {@link MemoryBudget}. A response counts until the client has taken it: gRPC copies it completely
- * into buffers outside of the heap, however slowly the client reads. An {@linkplain EncodedRequests encoded request} counts from before it
+ * into buffers outside of the heap, however slowly the client reads. An {@linkplain DeferredParsingRegistry encoded request} counts from before it
  * is parsed until the call ends or its handler asks for the next one. Thread-safe.
  */
 final class BudgetedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {

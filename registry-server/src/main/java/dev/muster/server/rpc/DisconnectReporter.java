@@ -112,7 +112,8 @@ public final class DisconnectReporter implements ServerInterceptor {
 
         @Override
         public void close(Status status, Metadata trailers) {
-            // Keeps the report if the client has closed the connection. That also cancels the forwarded call to the leader, whose end
+            // Keeps the report if the client has closed the connection. That also cancels the forwarded call to the
+            // leader, whose end
             // can close this call before onCancel runs.
             BooleanSupplier closedByClient = getAttributes().get(CLOSED_BY_CLIENT);
             if (closedByClient == null || !closedByClient.getAsBoolean()) {

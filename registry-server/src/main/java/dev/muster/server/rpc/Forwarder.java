@@ -11,7 +11,7 @@ import dev.muster.server.replica.ReplicaListener;
 import dev.muster.server.replica.Statuses;
 import dev.muster.server.rpc.access.Caller;
 import dev.muster.server.rpc.service.OpenCalls;
-import dev.muster.server.rpc.service.Unary;
+import dev.muster.server.rpc.service.UnaryCallCompleter;
 import dev.muster.server.task.Platform;
 import dev.muster.v1.LocksGrpc;
 import dev.muster.v1.Reason;
@@ -169,7 +169,7 @@ final class Forwarder implements ServerInterceptor, ReplicaListener {
         boolean waits =
                 method.getFullMethodName().equals(LocksGrpc.getAcquireMethod().getFullMethodName());
         if (method.getType().clientSendsOneMessage() && Context.current().getDeadline() == null && !waits) {
-            options = options.withDeadline(link.deadlineAfter(Unary.DEFAULT_DEADLINE));
+            options = options.withDeadline(link.deadlineAfter(UnaryCallCompleter.DEFAULT_DEADLINE));
         }
         ForwardedCall<ReqT, RespT> forwarded = new ForwardedCall<>(
                 call, address, link.take(address), options, budget, platform.executor(), calls::remove);

@@ -77,7 +77,7 @@ public final class RpcServer implements AutoCloseable {
     private final RpcServices services;
     private final LocalCalls localCalls;
     private final XdsConnections xds;
-    private final ReceiveBuffers received;
+    private final ReceiveBufferLimiter received;
     private final BoundedServerChannel listening;
     private final Server server;
 
@@ -97,12 +97,12 @@ public final class RpcServer implements AutoCloseable {
                 services.streamCloser(),
                 new ConnectionRefusals(services::clusterSize, platform::nanos));
         IntSupplier maxConnections =
-                () -> Math.min(config.maxConnections(), FileDescriptors.CLIENT_PORT.maxConnections());
-        this.received = new ReceiveBuffers(services.budget(), xds::close);
+                () -> Math.min(config.maxConnections(), FileDescriptorShare.CLIENT_PORT.maxConnections());
+        this.received = new ReceiveBufferLimiter(services.budget(), xds::close);
         this.listening = new BoundedServerChannel(maxConnections, services.budget(), this::admit);
         platform.followAdmission(listening::isSaturated);
-        this.server = build(
-                protectedPort(config, maxConnections).addStreamTracerFactory(new ServedCalls(node::onClientServed)));
+        this.server = build(protectedPort(config, maxConnections)
+                .addStreamTracerFactory(new ServedCallTracer(node::onClientServed)));
     }
 
     /**
@@ -218,7 +218,7 @@ public final class RpcServer implements AutoCloseable {
         boolean isAdmitted = xds.admit(connection);
         if (isAdmitted) {
             received.add(connection);
-            CloseOrigin.observe(connection);
+            ConnectionCloseObserver.observe(connection);
         }
         return isAdmitted;
     }
@@ -227,7 +227,7 @@ public final class RpcServer implements AutoCloseable {
         if (!config.anonymousXds() || !tls.requiresCertificates()) {
             return NettyServerBuilder.forAddress(config.address(), tls.clientPort());
         }
-        AnonymousXds guard = new AnonymousXds(maxConnections, xds::close);
+        AnonymousXdsGuard guard = new AnonymousXdsGuard(maxConnections, xds::close);
         return NettyServerBuilder.forAddress(config.address(), tls.clientPortWithOptionalCertificates())
                 .addTransportFilter(guard)
                 .intercept(guard);
@@ -241,9 +241,9 @@ public final class RpcServer implements AutoCloseable {
                 .bossEventLoopGroup(acceptor)
                 .workerEventLoopGroup(connections)
                 .directExecutor()
-                .fallbackHandlerRegistry(new EncodedRequests(services.methods()))
-                .intercept(new BudgetInterceptor(services.budget(), new CallAborts(xds)::of))
-                .addTransportFilter(CloseOrigin.filter(xds::from))
+                .fallbackHandlerRegistry(new DeferredParsingRegistry(services.methods()))
+                .intercept(new BudgetInterceptor(services.budget(), new CallAborter(xds)::of))
+                .addTransportFilter(ConnectionCloseObserver.filter(xds::from))
                 .addStreamTracerFactory(tracer)
                 .addStreamTracerFactory(received)
                 .intercept(received)

@@ -24,15 +24,14 @@ import dev.muster.server.rpc.access.Authenticator;
 import dev.muster.server.rpc.access.Caller;
 import dev.muster.server.rpc.access.CertificateRule;
 import dev.muster.server.rpc.access.DenialLog;
-import dev.muster.server.rpc.access.LocalReads;
+import dev.muster.server.rpc.access.LocalReadAuthorizer;
 import dev.muster.server.rpc.access.RateInterceptor;
-import dev.muster.server.rpc.access.RequestRates;
+import dev.muster.server.rpc.access.RequestRateLimiter;
 import dev.muster.server.rpc.service.AccessService;
-import dev.muster.server.rpc.service.Backend;
 import dev.muster.server.rpc.service.BackupsService;
 import dev.muster.server.rpc.service.ClusterService;
 import dev.muster.server.rpc.service.EventsService;
-import dev.muster.server.rpc.service.ExpiryCalls;
+import dev.muster.server.rpc.service.ExpiringCredentialsHandler;
 import dev.muster.server.rpc.service.HealthReporter;
 import dev.muster.server.rpc.service.KeyspaceService;
 import dev.muster.server.rpc.service.LeaseService;
@@ -40,10 +39,11 @@ import dev.muster.server.rpc.service.LocalNode;
 import dev.muster.server.rpc.service.MaintenanceService;
 import dev.muster.server.rpc.service.NodeInfo;
 import dev.muster.server.rpc.service.PeerService;
-import dev.muster.server.rpc.service.ProblemCalls;
+import dev.muster.server.rpc.service.ProblemsGrpcService;
 import dev.muster.server.rpc.service.Reads;
 import dev.muster.server.rpc.service.RegistryService;
-import dev.muster.server.rpc.service.Unary;
+import dev.muster.server.rpc.service.ServiceDependencies;
+import dev.muster.server.rpc.service.UnaryCallCompleter;
 import dev.muster.server.rpc.service.WatchService;
 import dev.muster.server.rpc.service.Writes;
 import dev.muster.server.rpc.session.SessionService;
@@ -73,16 +73,16 @@ public final class RpcServices {
     private final Platform platform;
     private final NodeConnector connector;
     private final MemoryBudget budget;
-    private final Unary unary;
+    private final UnaryCallCompleter unary;
     private final HealthReporter healthReporter;
     private final ExpiryWatch expiring;
     private final ClientProblems clientProblems;
     private final Authenticator authenticator;
     private final CertificateRule certificates;
     private final ServerInterceptor callers;
-    private final RequestRates rates;
+    private final RequestRateLimiter rates;
     private final AccessDryRun dryRun;
-    private final LocalReads localReads;
+    private final LocalReadAuthorizer localReads;
     private final PartitionDetector contact;
     private final PartitionStreamCloser streamCloser;
     private final MethodRegistry methods;
@@ -104,7 +104,7 @@ public final class RpcServices {
         this.platform = platform;
         this.connector = connector;
         this.budget = new MemoryBudget(config.heapBytes(), platform::nanos);
-        this.unary = new Unary(platform.executor(), platform::withTimeout);
+        this.unary = new UnaryCallCompleter(platform.executor(), platform::withTimeout);
         this.healthReporter = new HealthReporter(node.health(), platform.executor());
         this.expiring = new ExpiryWatch(platform::epochMillis);
         tls.reportCertificatesTo(expiring);
@@ -116,9 +116,9 @@ public final class RpcServices {
         this.authenticator = new Authenticator(platform::epochMillis, expiring, clientProblems.refused());
         this.certificates = new CertificateRule(tls, authenticator);
         this.callers = Caller.interceptor(node.info().node(), authenticator, tls);
-        this.rates = new RequestRates(config.requestsPerSecond(), platform::nanos, metrics.calls()::onLimited);
+        this.rates = new RequestRateLimiter(config.requestsPerSecond(), platform::nanos, metrics.calls()::onLimited);
         this.dryRun = new AccessDryRun(platform::epochMillis);
-        this.localReads = new LocalReads(node.info().node(), authenticator, certificates, rates, dryRun);
+        this.localReads = new LocalReadAuthorizer(node.info().node(), authenticator, certificates, rates, dryRun);
         this.contact = new PartitionDetector(platform::nanos);
         this.streamCloser = new PartitionStreamCloser(contact, platform::nanos);
         metrics.memory().follow(budget);
@@ -144,7 +144,7 @@ public final class RpcServices {
      * @param leader knows the leader, to which {@code link} forwards calls
      * @param loop runs periodic checks of readiness and access
      */
-    public synchronized void serve(Backend backend, LeaderLocator leader, LeaderLink link, EventLoop loop) {
+    public synchronized void serve(ServiceDependencies backend, LeaderLocator leader, LeaderLink link, EventLoop loop) {
         NodeInfo info = node.info();
         Reads reads =
                 new Reads(backend.replica(), backend.freshness(), backend.events(), platform::withTimeout, budget);
@@ -176,7 +176,7 @@ public final class RpcServices {
                 backups.sent(),
                 unary,
                 platform::nanos);
-        ProblemCalls problems = new ProblemCalls(backend, node.health(), clientProblems, reads, unary);
+        ProblemsGrpcService problems = new ProblemsGrpcService(backend, node.health(), clientProblems, reads, unary);
         accessChecks.addAll(List.of(sessions::checkAccess, watches::checkAccess));
         RateInterceptor limiter = new RateInterceptor(rates);
         AccessInterceptor access = new AccessInterceptor(backend.replica(), denials, dryRun);
@@ -189,7 +189,7 @@ public final class RpcServices {
         backend.replica().addListener(sessions);
         backend.replica().addListener(AccessMonitor.start(loop, platform.executor(), accessChecks));
         for (BindableService service : List.of(
-                new RegistryService(reads, writes, unary, new Unary(explaining, platform::withTimeout)),
+                new RegistryService(reads, writes, unary, new UnaryCallCompleter(explaining, platform::withTimeout)),
                 new LeaseService(backend.replica(), backend.keepAlives(), writes, unary),
                 backend.locks(),
                 backend.fleet(),
@@ -203,7 +203,7 @@ public final class RpcServices {
                         backend.freshness(),
                         writes,
                         dryRun,
-                        new ExpiryCalls(backend.replica(), expiring, backend.expiringAt()),
+                        new ExpiringCredentialsHandler(backend.replica(), expiring, backend.expiringAt()),
                         unary),
                 new EventsService(backend.events(), reads, streamCloser, unary),
                 backups)) {
@@ -263,7 +263,7 @@ public final class RpcServices {
      * Returns the access checks for clients that are answered directly from the state of this node, without a gRPC
      * call.
      */
-    public LocalReads localReads() {
+    public LocalReadAuthorizer localReads() {
         return localReads;
     }
 

@@ -122,7 +122,7 @@ final class XdsConnections implements ServerInterceptor {
 
     private static void close(Channel connection) {
         try {
-            connection.eventLoop().execute(() -> CloseOrigin.abort(connection));
+            connection.eventLoop().execute(() -> ConnectionCloseObserver.abort(connection));
         } catch (RejectedExecutionException portIsClosed) {
             // The connection has ended with the port.
         }

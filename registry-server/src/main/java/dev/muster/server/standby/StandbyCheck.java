@@ -4,8 +4,8 @@ package dev.muster.server.standby;
 import dev.muster.core.EpochPosition;
 import dev.muster.core.RegistryState;
 import dev.muster.internal.v1.IdentifyResponse;
-import dev.muster.server.backup.BackupFolders;
-import dev.muster.server.raft.snapshot.StoredEpoch;
+import dev.muster.server.backup.BackupFolderCounter;
+import dev.muster.server.raft.snapshot.StoredEpochReader;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.standby.StandbySite.Answer;
@@ -93,7 +93,7 @@ public final class StandbyCheck {
         this.succession = succession;
         this.loop = loop;
         this.log = log;
-        this.storedPosition = standby.isConfigured() ? StoredEpoch.position(folder) : Optional.empty();
+        this.storedPosition = standby.isConfigured() ? StoredEpochReader.position(folder) : Optional.empty();
     }
 
     /** Checks before the replica of this node starts. Completes with the reason why it must not start, if there is one. */
@@ -161,7 +161,7 @@ public final class StandbyCheck {
     /** Returns what an operator should know about the standby site. */
     public List<String> warnings() {
         boolean followed = ownState()
-                .map(state -> BackupFolders.followed(state.catalog()).running() > 0)
+                .map(state -> BackupFolderCounter.followed(state.catalog()).running() > 0)
                 .orElse(true);
         return followed || !standby.isConfigured()
                 ? doubts

@@ -49,7 +49,7 @@
  *
  * <ul>
  *   <li>{@code muster-lease}: {@code LeaseReaper}, {@code KeepAlives}, {@code CrashDetector}, {@code Sweeper},
- *       {@code MissedChecks} and {@code LockTable}: what the leader keeps in memory.
+ *       {@code ConsulTtlCheckMonitor} and {@code LockTable}: what the leader keeps in memory.
  *   <li>{@code muster-watch}: {@code WatchHub}, and the periodic checks of readiness and access.
  *   <li>{@code muster-events}: {@code EventHistory} and its files.
  *   <li>{@code muster-fleet}: losses and the overview.

@@ -4,7 +4,7 @@ package dev.muster.server.watch;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.name.ServiceName;
-import dev.muster.response.Elements;
+import dev.muster.response.ListElements;
 import dev.muster.response.ListMessage;
 import dev.muster.response.Payload;
 import dev.muster.v1.Header;
@@ -38,7 +38,7 @@ final class WatchedService {
     private final Set<Watcher> watchers = new LinkedHashSet<>();
     private final Map<Long, Changes> changes = new LinkedHashMap<>();
     private final Map<DeltaKey, Payload> deltaFrames = new LinkedHashMap<>();
-    private @Nullable Elements instances;
+    private @Nullable ListElements instances;
     private @Nullable ServiceEntry entry;
 
     WatchedService(ServiceName name, RegistryState state) {
@@ -82,10 +82,10 @@ final class WatchedService {
     }
 
     /** All instances, for a snapshot. */
-    Elements instances() {
-        Elements known = instances;
+    ListElements instances() {
+        ListElements known = instances;
         if (known == null) {
-            known = Elements.of(entry == null ? List.of() : entry.instances());
+            known = ListElements.of(entry == null ? List.of() : entry.instances());
             instances = known;
         }
         return known;
@@ -123,7 +123,7 @@ final class WatchedService {
     }
 
     /** The instances that have changed after a revision, and the ids of those that were removed. */
-    record Changes(Elements changed, List<String> removed) {}
+    record Changes(ListElements changed, List<String> removed) {}
 
     Changes changesSince(long revision) {
         Changes known = changes.get(revision);
@@ -132,7 +132,7 @@ final class WatchedService {
             if (entry != null) {
                 entry.removedSince(revision).forEach(tombstone -> removed.add(tombstone.id()));
             }
-            known = new Changes(Elements.of(entry == null ? List.of() : entry.changedSince(revision)), removed);
+            known = new Changes(ListElements.of(entry == null ? List.of() : entry.changedSince(revision)), removed);
             if (changes.size() < MAX_CACHED_DELTAS) {
                 changes.put(revision, known);
             }

@@ -4,7 +4,7 @@ package dev.muster.server.fleet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.core.Limits;
-import dev.muster.core.catalog.Registrations;
+import dev.muster.core.catalog.RegistrationEncoder;
 import dev.muster.internal.v1.Barrier;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.ExpireLeases;
@@ -166,7 +166,7 @@ abstract class FleetFixture {
 
     void register(Instance.Builder instance, long lease) {
         run(Command.newBuilder()
-                .setRegister(Registrations.of(RegisterRequest.newBuilder()
+                .setRegister(RegistrationEncoder.of(RegisterRequest.newBuilder()
                         .setInstance(instance)
                         .setLease(lease)
                         .build())));

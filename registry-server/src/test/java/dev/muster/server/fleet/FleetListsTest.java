@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.muster.config.check.Check;
 import dev.muster.config.check.CheckProblem;
 import dev.muster.config.check.CheckResult;
-import dev.muster.config.check.Checkers;
+import dev.muster.config.check.CheckerNames;
 import dev.muster.config.system.SystemNames;
 import dev.muster.internal.v1.Command;
 import dev.muster.server.replica.Replicas;
@@ -213,7 +213,7 @@ final class FleetListsTest extends FleetFixture {
                 .extracting(InstanceCounts::getFailingChecks, InstanceCounts::getIdleChecks)
                 .containsExactly(0, 1);
 
-        leased("h", SystemNames.NAMESPACE + "/" + Checkers.service(Check.groupOf(check)) + "/alpha");
+        leased("h", SystemNames.NAMESPACE + "/" + CheckerNames.service(Check.groupOf(check)) + "/alpha");
 
         assertThat(summary().getCounts())
                 .extracting(InstanceCounts::getFailingChecks, InstanceCounts::getIdleChecks)
@@ -323,9 +323,11 @@ final class FleetListsTest extends FleetFixture {
                 .containsExactly(tuple(2, false, 1));
         assertThat(hosts()).extracting(FleetHost::getHost).containsExactly("h");
         assertThat(names(query().setSearch("hidden"))).isEmpty();
-        assertThat(read(Census::of).services()).hasSize(2);
-        assertThat(read(Census::of).hosts()).extracting(Census.Row::name).containsExactly("h");
-        assertThat(read(Census::ofAll).services()).hasSize(3);
+        assertThat(read(FleetCountsSnapshot::of).services()).hasSize(2);
+        assertThat(read(FleetCountsSnapshot::of).hosts())
+                .extracting(FleetCountsSnapshot.Row::name)
+                .containsExactly("h");
+        assertThat(read(FleetCountsSnapshot::ofAll).services()).hasSize(3);
         assertThatThrownBy(() -> read(view -> LaneList.answer(
                         view,
                         ListLanesRequest.newBuilder()

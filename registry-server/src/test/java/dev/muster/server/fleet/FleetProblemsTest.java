@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.muster.config.system.UnitNames;
-import dev.muster.core.Locks;
+import dev.muster.core.LockInstanceNames;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Stamp;
 import dev.muster.server.credential.ExpiryWatch;
@@ -149,7 +149,9 @@ final class FleetProblemsTest extends FleetFixture {
         assertThat(problems())
                 .containsExactly("warning manifest:web: web runs different releases: a on epsilon; b on delta");
 
-        leased("localhost", Locks.NAMESPACE + "/" + UnitNames.deploymentLock("web") + "/" + Locks.HOLDER);
+        leased(
+                "localhost",
+                LockInstanceNames.NAMESPACE + "/" + UnitNames.deploymentLock("web") + "/" + LockInstanceNames.HOLDER);
 
         assertThat(problems()).singleElement().asString().startsWith("note ").endsWith("(during a deployment)");
     }

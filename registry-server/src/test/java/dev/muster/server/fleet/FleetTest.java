@@ -4,8 +4,8 @@ package dev.muster.server.fleet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.muster.memory.BudgetCategory;
 import dev.muster.memory.MemoryBudget;
-import dev.muster.memory.Use;
 import dev.muster.server.memory.FullHeap;
 import dev.muster.server.replica.FollowerReplica;
 import dev.muster.v1.Coverage;
@@ -162,7 +162,7 @@ final class FleetTest extends FleetFixture {
         clients.close();
 
         assertThat(summary().getHosts().getTotal()).isEqualTo(100);
-        assertThat(small.used(Use.CACHES)).isGreaterThan(10_000);
+        assertThat(small.used(BudgetCategory.CACHES)).isGreaterThan(10_000);
     }
 
     @Test
@@ -181,7 +181,7 @@ final class FleetTest extends FleetFixture {
         FullHeap.openBreaker(budget);
         fleetLoop.run();
 
-        assertThat(budget.used(Use.CACHES)).isZero();
+        assertThat(budget.used(BudgetCategory.CACHES)).isZero();
         assertThat(read(VisibleFleet::journal)).isNotSameAs(journal);
         assertThat(summary().getCounts().getLost()).isOne();
     }

@@ -55,7 +55,7 @@ final class FoundingTest {
     }
 
     private Founding founding() {
-        return new Founding(folder, PEERS, others, Bootstrap.ON, messages::add);
+        return new Founding(folder, PEERS, others, BootstrapSetting.ON, messages::add);
     }
 
     @Test
@@ -70,7 +70,7 @@ final class FoundingTest {
             seenByTwo.answers("h3:1", empty("n3", "s3"));
 
             Identity decidedByOne = founding().decide();
-            Identity decidedByTwo = new Founding(second, PEERS, seenByTwo, Bootstrap.ON, messages::add).decide();
+            Identity decidedByTwo = new Founding(second, PEERS, seenByTwo, BootstrapSetting.ON, messages::add).decide();
 
             assertThat(decidedByOne.phase()).isEqualTo(Identity.Phase.MEMBER);
             assertThat(decidedByTwo.clusterId())
@@ -101,7 +101,7 @@ final class FoundingTest {
             Scripted peers = new Scripted();
             peers.silent("h2:1", 1000);
             peers.answers("h3:1", given(theirs, "n3"));
-            assertThatThrownBy(() -> new Founding(folder, PEERS, peers, Bootstrap.ON, messages::add).decide())
+            assertThatThrownBy(() -> new Founding(folder, PEERS, peers, BootstrapSetting.ON, messages::add).decide())
                     .isInstanceOf(StorageException.class)
                     .hasMessageContaining(
                             "has a restored backup, and node n3 has " + (theirs.isEmpty() ? "none" : "another one"))
@@ -127,10 +127,11 @@ final class FoundingTest {
         reopenWithBackup();
         assertThat(root.resolve("n1/waiting")).doesNotExist();
         others.answers("h2:1", given(folder.backupFingerprint(), "n2"));
-        others.answers("h3:1", member("n3", "s3", Bootstrap.REFUSAL), 1);
+        others.answers("h3:1", member("n3", "s3", BootstrapSetting.REFUSAL), 1);
         others.answers("h3:1", given(folder.backupFingerprint(), "n3"));
         List<String> reasons = new ArrayList<>();
-        Founding founding = new Founding(folder, PEERS, others, new Bootstrap(false, reasons::add), messages::add);
+        Founding founding =
+                new Founding(folder, PEERS, others, new BootstrapSetting(false, reasons::add), messages::add);
 
         assertThat(founding.announcedClusterId(folder.identity())).isEmpty();
         assertThat(founding.decide().phase()).isEqualTo(Identity.Phase.MEMBER);
@@ -145,8 +146,8 @@ final class FoundingTest {
         others.answers("h2:1", member("n2", "s2", "cluster", "n1", "old", "n2", "s2", "n3", "s3"));
         others.answers("h3:1", empty("n3", "s3"));
         List<String> reasons = new ArrayList<>();
-        Bootstrap off =
-                new Bootstrap(false, reason -> reasons.add(Files.exists(root.resolve("n1/waiting")) + " " + reason));
+        BootstrapSetting off = new BootstrapSetting(
+                false, reason -> reasons.add(Files.exists(root.resolve("n1/waiting")) + " " + reason));
 
         assertThat(new Founding(folder, PEERS, others, off, messages::add)
                         .decide()

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.muster.core.Limits;
 import dev.muster.core.RegistryState;
-import dev.muster.core.catalog.Registrations;
+import dev.muster.core.catalog.RegistrationEncoder;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.ExpireLeases;
@@ -188,7 +188,7 @@ final class RewindTest {
                 command.setUpdate(
                         UpdateRequest.newBuilder().setKey(key).setStatus(Status.forNumber(1 + random.nextInt(4))));
             default ->
-                command.setRegister(Registrations.of(Replicas.register(
+                command.setRegister(RegistrationEncoder.of(Replicas.register(
                         service, id, random.nextBoolean() ? leases.get(random.nextInt(leases.size())) : 0)));
         }
         replica.submit(command.build()).join();

@@ -10,11 +10,11 @@ import dev.muster.bridge.eureka.EurekaBridge;
 import dev.muster.core.RegistryState;
 import dev.muster.memory.MemoryBudget;
 import dev.muster.server.metrics.MetricsPage.Page;
-import dev.muster.server.replica.CatchUp;
+import dev.muster.server.replica.CatchUpTracker;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaListener;
-import dev.muster.server.rpc.FileDescriptors;
-import dev.muster.server.rpc.LocalClients;
+import dev.muster.server.rpc.BridgeCallerFactory;
+import dev.muster.server.rpc.FileDescriptorShare;
 import dev.muster.server.rpc.RpcConfig;
 import dev.muster.server.rpc.TestNode;
 import dev.muster.server.task.FakeEventLoop;
@@ -57,7 +57,7 @@ final class BridgedPort implements AutoCloseable {
 
     BridgedPort(RpcConfig config, AgentBridge.Options agent) throws IOException {
         node = TestNode.leader(config);
-        CatchUp catchUp = new CatchUp();
+        CatchUpTracker catchUp = new CatchUpTracker();
         catchUp.follow(node.replica, () -> ready, new FakeEventLoop());
         ChangeNotifier changes = new ChangeNotifier();
         node.replica.addListener(new ReplicaListener() {
@@ -69,7 +69,7 @@ final class BridgedPort implements AutoCloseable {
         ConsulBridge consul = new ConsulBridge("east", changes, budget().cache());
         port = HttpPort.open(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                FileDescriptors.HTTP_PORT,
+                FileDescriptorShare.HTTP_PORT,
                 node.server.services().budget(),
                 NodeTls.OFF,
                 List.of(),
@@ -80,10 +80,10 @@ final class BridgedPort implements AutoCloseable {
                         format -> new Page("text/plain", new byte[0]),
                         node.server.services().metrics()::census,
                         new NoProbes(),
-                        new LocalClients(node.server, catchUp),
+                        new BridgeCallerFactory(node.server, catchUp),
                         new BridgeRoutes(
                                 List.of(new EurekaBridge(budget().cache()), new AgentBridge(agent, consul), consul),
-                                new LocalClients(node.server, catchUp))));
+                                new BridgeCallerFactory(node.server, catchUp))));
     }
 
     MemoryBudget budget() {

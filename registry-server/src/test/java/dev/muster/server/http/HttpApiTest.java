@@ -13,9 +13,9 @@ import dev.muster.server.CapturedLog;
 import dev.muster.server.Hang;
 import dev.muster.server.metrics.MetricsPage.Page;
 import dev.muster.server.metrics.Probes;
-import dev.muster.server.replica.CatchUp;
-import dev.muster.server.rpc.FileDescriptors;
-import dev.muster.server.rpc.LocalClients;
+import dev.muster.server.replica.CatchUpTracker;
+import dev.muster.server.rpc.BridgeCallerFactory;
+import dev.muster.server.rpc.FileDescriptorShare;
 import dev.muster.server.rpc.TestNode;
 import dev.muster.server.task.FakeEventLoop;
 import dev.muster.server.tls.NodeTls;
@@ -73,11 +73,11 @@ final class HttpApiTest {
                 return List.of(new Check("disk", true, "takes writes"), new Check("leader", ready, "none is known"));
             }
         };
-        CatchUp catchUp = new CatchUp();
+        CatchUpTracker catchUp = new CatchUpTracker();
         catchUp.follow(node.replica, () -> ready, new FakeEventLoop());
         port = HttpPort.open(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                FileDescriptors.HTTP_PORT,
+                FileDescriptorShare.HTTP_PORT,
                 node.server.services().budget(),
                 NodeTls.OFF,
                 List.of("muster.example", "muster_1"),
@@ -88,7 +88,7 @@ final class HttpApiTest {
                         format -> new Page("text/plain", "up 1\n".getBytes(StandardCharsets.UTF_8)),
                         node.server.services().metrics()::census,
                         probes,
-                        new LocalClients(node.server, catchUp),
+                        new BridgeCallerFactory(node.server, catchUp),
                         Router.NOT_FOUND));
     }
 

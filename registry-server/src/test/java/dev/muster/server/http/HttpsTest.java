@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.config.node.TlsMode;
 import dev.muster.server.config.ServerConfig;
-import dev.muster.server.replica.CatchUp;
-import dev.muster.server.rpc.FileDescriptors;
-import dev.muster.server.rpc.LocalClients;
+import dev.muster.server.replica.CatchUpTracker;
+import dev.muster.server.rpc.BridgeCallerFactory;
+import dev.muster.server.rpc.FileDescriptorShare;
 import dev.muster.server.rpc.TestNode;
 import dev.muster.server.tls.NodeTls;
 import dev.muster.tls.TlsCredentials;
@@ -74,7 +74,7 @@ final class HttpsTest {
     private HttpPort open(TestNode node, TlsMode mode) throws IOException {
         return HttpPort.open(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                FileDescriptors.HTTP_PORT,
+                FileDescriptorShare.HTTP_PORT,
                 node.server.services().budget(),
                 tls(mode),
                 List.of(),
@@ -87,7 +87,7 @@ final class HttpsTest {
                         },
                         node.server.services().metrics()::census,
                         new NoProbes(),
-                        new LocalClients(node.server, new CatchUp()),
+                        new BridgeCallerFactory(node.server, new CatchUpTracker()),
                         Router.NOT_FOUND));
     }
 

@@ -4,8 +4,8 @@ package dev.muster.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.memory.BudgetCategory;
 import dev.muster.memory.MemoryBudget;
-import dev.muster.memory.Use;
 import dev.muster.server.Hang;
 import dev.muster.server.memory.FullHeap;
 import dev.muster.server.rpc.TestNode;
@@ -39,7 +39,7 @@ final class WaitingRequestsTest {
     @AfterEach
     void allMemoryReturns() {
         try {
-            await().until(() -> budget.used(Use.REQUESTS) == 0);
+            await().until(() -> budget.used(BudgetCategory.REQUESTS) == 0);
         } finally {
             node.close();
         }
@@ -59,7 +59,7 @@ final class WaitingRequestsTest {
     void headersCountWithTheirObjects() throws IOException {
         Socket waiter = waiter("a: b\r\n".repeat(2_000), "");
         try (waiter) {
-            assertThat(budget.used(Use.REQUESTS)).isGreaterThan(200_000);
+            assertThat(budget.used(BudgetCategory.REQUESTS)).isGreaterThan(200_000);
         }
     }
 

@@ -26,8 +26,8 @@ final class KeepAlivesTest {
     private final SingleReplica real = Replicas.inline();
     private final ScriptedReplica replica = new ScriptedReplica(real);
     private final FakeEventLoop loop = new FakeEventLoop();
-    private final LeaseReaper reaper =
-            LeaseReaper.start(replica, loop, expired -> {}, () -> false, UnfinishedWaits.inMemory(), report -> {});
+    private final LeaseReaper reaper = LeaseReaper.start(
+            replica, loop, expired -> {}, () -> false, InterruptedWaitCounter.inMemory(), report -> {});
     private final KeepAlives keepAlives = start();
 
     private KeepAlives start() {

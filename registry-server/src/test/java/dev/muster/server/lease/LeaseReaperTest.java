@@ -4,7 +4,7 @@ package dev.muster.server.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.core.Limits;
-import dev.muster.core.Locks;
+import dev.muster.core.LockInstanceNames;
 import dev.muster.core.event.EventRecord;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Genesis;
@@ -45,7 +45,12 @@ final class LeaseReaperTest {
 
     private LeaseReaper start() {
         LeaseReaper started = LeaseReaper.start(
-                replica, loop, expired::addAndGet, () -> isUnreachable, UnfinishedWaits.inMemory(), report -> {});
+                replica,
+                loop,
+                expired::addAndGet,
+                () -> isUnreachable,
+                InterruptedWaitCounter.inMemory(),
+                report -> {});
         loop.run();
         return started;
     }
@@ -82,11 +87,11 @@ final class LeaseReaperTest {
                         .build())
                 .join();
         loop.advance(TICKS);
-        assertThat(exists(Locks.PAUSE_LEASE)).isTrue();
+        assertThat(exists(LockInstanceNames.PAUSE_LEASE)).isTrue();
         long later = Replicas.granted(replica, TTL);
 
         loop.advance(ALMOST_TTL.plus(TICKS));
-        assertThat(exists(Locks.PAUSE_LEASE)).isFalse();
+        assertThat(exists(LockInstanceNames.PAUSE_LEASE)).isFalse();
         assertThat(exists(later)).isFalse();
         loop.advance(Duration.ofSeconds(14));
         assertThat(real.state().catalog().instanceCount()).isOne();
@@ -273,17 +278,17 @@ final class LeaseReaperTest {
     @Test
     void noLeaseEndsWhileAFleetReturnsAndThoseOfTheDeadEndAfterwards() {
         long dead = Replicas.opened(replica, TTL);
-        List<Long> fleet = sessionsOfAnEarlierTerm(20 * ReturningSessions.FLEET / 2);
+        List<Long> fleet = sessionsOfAnEarlierTerm(20 * SessionReconnectTracker.FLEET / 2);
 
-        for (int returned = 0; returned < fleet.size(); returned += ReturningSessions.FLEET / 2) {
-            renewFor(Duration.ofSeconds(1), fleet.subList(0, returned + ReturningSessions.FLEET / 2));
+        for (int returned = 0; returned < fleet.size(); returned += SessionReconnectTracker.FLEET / 2) {
+            renewFor(Duration.ofSeconds(1), fleet.subList(0, returned + SessionReconnectTracker.FLEET / 2));
         }
-        renewFor(ReturningSessions.WINDOW, fleet);
+        renewFor(SessionReconnectTracker.WINDOW, fleet);
         assertThat(expiries())
                 .as("the last ones get half of the time that the return took")
                 .isEmpty();
 
-        renewFor(ReturningSessions.WINDOW, fleet);
+        renewFor(SessionReconnectTracker.WINDOW, fleet);
         assertThat(exists(dead)).isFalse();
         assertThat(fleet).allMatch(this::exists);
     }
@@ -292,8 +297,9 @@ final class LeaseReaperTest {
     void aLargeFleetOfWhichNobodyReturnsHasTimeForEachSession() {
         List<Long> fleet = sessionsOfAnEarlierTerm(3_000);
 
-        loop.advance(
-                ReturningSessions.TIME_OF_SESSION.multipliedBy(fleet.size()).minus(TICKS));
+        loop.advance(SessionReconnectTracker.TIME_OF_SESSION
+                .multipliedBy(fleet.size())
+                .minus(TICKS));
         assertThat(expiries()).isEmpty();
 
         loop.advance(Duration.ofSeconds(1));
@@ -303,9 +309,9 @@ final class LeaseReaperTest {
     @Test
     void fewReturningSessionsAndNewOnesDelayNoExpiry() {
         long dead = Replicas.opened(replica, TTL);
-        List<Long> alive = new ArrayList<>(sessionsOfAnEarlierTerm(ReturningSessions.FLEET - 1));
+        List<Long> alive = new ArrayList<>(sessionsOfAnEarlierTerm(SessionReconnectTracker.FLEET - 1));
         loop.advance(ALMOST_TTL);
-        for (int i = 0; i < ReturningSessions.FLEET; i++) {
+        for (int i = 0; i < SessionReconnectTracker.FLEET; i++) {
             alive.add(Replicas.opened(replica, TTL));
         }
 
@@ -316,14 +322,14 @@ final class LeaseReaperTest {
     @Test
     void aReturnThatNeverEndsDelaysExpiriesOnlyForALimitedTime() {
         long dead = Replicas.opened(replica, TTL);
-        int steps = (int) ReturningSessions.MAX_RETURN.toSeconds() / 4 + 1;
-        List<Long> fleet = sessionsOfAnEarlierTerm(steps * ReturningSessions.FLEET);
+        int steps = (int) SessionReconnectTracker.MAX_RETURN.toSeconds() / 4 + 1;
+        List<Long> fleet = sessionsOfAnEarlierTerm(steps * SessionReconnectTracker.FLEET);
 
         for (int step = 0; step < steps; step++) {
-            assertThat(exists(dead)).isEqualTo(step * 4L < ReturningSessions.MAX_RETURN.toSeconds());
+            assertThat(exists(dead)).isEqualTo(step * 4L < SessionReconnectTracker.MAX_RETURN.toSeconds());
             renewFor(
                     Duration.ofSeconds(4),
-                    fleet.subList(step * ReturningSessions.FLEET, (step + 1) * ReturningSessions.FLEET));
+                    fleet.subList(step * SessionReconnectTracker.FLEET, (step + 1) * SessionReconnectTracker.FLEET));
         }
     }
 
@@ -331,14 +337,14 @@ final class LeaseReaperTest {
     void noLeaseEndsWhileManySessionsRenewLate() {
         long dead = Replicas.opened(replica, TTL);
         List<Long> fleet = Stream.generate(() -> Replicas.opened(replica, TTL))
-                .limit(2L * ReturningSessions.FLEET)
+                .limit(2L * SessionReconnectTracker.FLEET)
                 .toList();
         loop.advance(ALMOST_TTL);
 
-        renewFor(Duration.ofSeconds(1), fleet.subList(0, ReturningSessions.FLEET));
+        renewFor(Duration.ofSeconds(1), fleet.subList(0, SessionReconnectTracker.FLEET));
         assertThat(expiries()).isEmpty();
 
-        for (int second = 0; second <= ReturningSessions.WINDOW.toSeconds(); second++) {
+        for (int second = 0; second <= SessionReconnectTracker.WINDOW.toSeconds(); second++) {
             renewFor(Duration.ofSeconds(1), fleet);
         }
         assertThat(exists(dead)).isFalse();
@@ -353,8 +359,9 @@ final class LeaseReaperTest {
         loop.advance(Duration.ofSeconds(2));
 
         replica.silentMembers(replica.node());
-        loop.advance(
-                ReturningSessions.TIME_OF_SESSION.multipliedBy(fleet.size()).minus(TICKS));
+        loop.advance(SessionReconnectTracker.TIME_OF_SESSION
+                .multipliedBy(fleet.size())
+                .minus(TICKS));
         assertThat(expiries()).isEmpty();
 
         loop.advance(Duration.ofSeconds(2));

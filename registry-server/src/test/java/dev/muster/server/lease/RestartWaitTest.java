@@ -3,8 +3,8 @@ package dev.muster.server.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.muster.core.Locks;
-import dev.muster.core.catalog.Registrations;
+import dev.muster.core.LockInstanceNames;
+import dev.muster.core.catalog.RegistrationEncoder;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.RestartNotice;
 import dev.muster.server.replica.Peer;
@@ -173,7 +173,7 @@ final class RestartWaitTest {
     @Test
     void noticesStaySmallAndAllOfALargeFleetIsAwaited() {
         long[] fleet = Stream.generate(() -> Replicas.granted(replica, TTL))
-                .limit(MajorityRestart.MAX_TOLD_LEASES + 5)
+                .limit(MajorityRestartDetector.MAX_TOLD_LEASES + 5)
                 .mapToLong(Long::longValue)
                 .toArray();
         restart();
@@ -226,7 +226,12 @@ final class RestartWaitTest {
         replica.startedIn(storedTerm);
         newTerm();
         reaper = LeaseReaper.start(
-                replica, loop, expired -> {}, () -> false, UnfinishedWaits.in(restartsFile(), loop), reports::add);
+                replica,
+                loop,
+                expired -> {},
+                () -> false,
+                InterruptedWaitCounter.in(restartsFile(), loop),
+                reports::add);
         loop.run();
     }
 
@@ -270,8 +275,8 @@ final class RestartWaitTest {
     }
 
     private static Command.Builder lock(String name, long lease) {
-        RegisterRequest.Builder request = Replicas.register(name, Locks.HOLDER, lease).toBuilder();
-        request.getInstanceBuilder().getKeyBuilder().setNamespace(Locks.NAMESPACE);
-        return Command.newBuilder().setRegister(Registrations.of(request.build()));
+        RegisterRequest.Builder request = Replicas.register(name, LockInstanceNames.HOLDER, lease).toBuilder();
+        request.getInstanceBuilder().getKeyBuilder().setNamespace(LockInstanceNames.NAMESPACE);
+        return Command.newBuilder().setRegister(RegistrationEncoder.of(request.build()));
     }
 }

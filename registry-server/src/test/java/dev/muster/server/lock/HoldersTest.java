@@ -3,7 +3,7 @@ package dev.muster.server.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.muster.core.Locks;
+import dev.muster.core.LockInstanceNames;
 import dev.muster.internal.v1.Command;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.Replicas;
@@ -170,7 +170,7 @@ final class HoldersTest extends LockFixture {
                 real,
                 Command.newBuilder()
                         .setDeregister(DeregisterRequest.newBuilder()
-                                .setKey(Locks.key(JOBS).toProto())));
+                                .setKey(LockInstanceNames.key(JOBS).toProto())));
         long lease = Replicas.granted(real, TTL);
 
         pass(TTL - 1);

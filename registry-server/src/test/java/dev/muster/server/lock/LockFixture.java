@@ -3,9 +3,9 @@ package dev.muster.server.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.core.LockInstanceNames;
 import dev.muster.core.LockState;
-import dev.muster.core.Locks;
-import dev.muster.core.catalog.Registrations;
+import dev.muster.core.catalog.RegistrationEncoder;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Stamp;
 import dev.muster.server.replica.Replicas;
@@ -100,10 +100,10 @@ abstract class LockFixture {
 
     /** Tries to take the lock as clients of release 0.3.0 do. */
     Result register(long lease) {
-        RegisterRequest.Builder request = Replicas.register(JOBS, Locks.HOLDER, lease).toBuilder();
-        request.setAbsent(true).getInstanceBuilder().getKeyBuilder().setNamespace(Locks.NAMESPACE);
+        RegisterRequest.Builder request = Replicas.register(JOBS, LockInstanceNames.HOLDER, lease).toBuilder();
+        request.setAbsent(true).getInstanceBuilder().getKeyBuilder().setNamespace(LockInstanceNames.NAMESPACE);
         return done(run(real.submit(Command.newBuilder()
-                .setRegister(Registrations.of(request.build()))
+                .setRegister(RegistrationEncoder.of(request.build()))
                 .build())));
     }
 

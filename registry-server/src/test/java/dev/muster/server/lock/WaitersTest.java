@@ -226,12 +226,12 @@ final class WaitersTest extends LockFixture {
         done(release(hold("ann")));
         done(release(done(acquire(request("bob").setWaitMillis(0)))));
 
-        pass(WatchedLocks.TURN_INTERVAL.toMillis());
+        pass(LockTurnScheduler.TURN_INTERVAL.toMillis());
         watch();
         AcquireLockResponse cy = hold("cy");
         var dee = acquire("dee");
         done(release(cy));
-        pass(WatchedLocks.TURN.toMillis() - 1);
+        pass(LockTurnScheduler.TURN.toMillis() - 1);
         assertThat(dee).isNotDone();
         pass(1);
         assertThat(dee).isCompleted();
@@ -262,7 +262,7 @@ final class WaitersTest extends LockFixture {
     void queueIsNotIdleWhileOneOfItsTimersIsPending() {
         TermCommandSubmitter log = new TermCommandSubmitter(
                 replica, loop, () -> 0, replica.leadership().term());
-        LockQueue queue = new LockQueue(JOBS, log, new WatchedLocks(), loop, (attentive, wanted) -> {});
+        LockQueue queue = new LockQueue(JOBS, log, new LockTurnScheduler(), loop, (attentive, wanted) -> {});
         queue.acquire(new LockCall<>(
                 request("ann").setWaitMillis(500).build(), CALLER, loop.nanos(), new CompletableFuture<>()));
         loop.run();

@@ -9,7 +9,7 @@ import dev.muster.core.Quota;
 import dev.muster.core.RegistryState;
 import dev.muster.core.access.AccessControl;
 import dev.muster.core.apply.Registry;
-import dev.muster.core.catalog.Registrations;
+import dev.muster.core.catalog.RegistrationEncoder;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Genesis;
 import dev.muster.internal.v1.SetQuota;
@@ -329,7 +329,7 @@ final class MemoryTest {
                     .putMetadata("k", "x".repeat(4000));
             RegisterRequest request =
                     RegisterRequest.newBuilder().setInstance(instance).build();
-            state = apply(state, Command.newBuilder().setRegister(Registrations.of(request)));
+            state = apply(state, Command.newBuilder().setRegister(RegistrationEncoder.of(request)));
         }
     }
 

@@ -3,7 +3,7 @@ package dev.muster.server.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.muster.server.fleet.Census;
+import dev.muster.server.fleet.FleetCountsSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,9 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 final class SlowGaugesTest {
-    private final List<CompletableFuture<Census>> counts = new ArrayList<>();
+    private final List<CompletableFuture<FleetCountsSnapshot>> counts = new ArrayList<>();
     private long now;
-    private final SlowGauges<Census> gauges = new SlowGauges<>(
+    private final SlowGauges<FleetCountsSnapshot> gauges = new SlowGauges<>(
             () -> {
                 counts.add(new CompletableFuture<>());
                 return counts.get(counts.size() - 1);
@@ -28,7 +28,7 @@ final class SlowGaugesTest {
         assertThat(complete()).isNaN();
         assertThat(counts).hasSize(1);
 
-        counts.get(0).complete(new Census(1, true, List.of(), List.of(), Map.of()));
+        counts.get(0).complete(new FleetCountsSnapshot(1, true, List.of(), List.of(), Map.of()));
         assertThat(complete()).isOne();
 
         now += SlowGauges.MAX_AGE.toNanos() + 1;

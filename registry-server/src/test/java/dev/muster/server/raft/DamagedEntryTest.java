@@ -13,7 +13,7 @@ import dev.muster.server.Hang;
 import dev.muster.server.metrics.NodeMetrics;
 import dev.muster.server.raft.log.Batch;
 import dev.muster.server.raft.log.LogWriter;
-import dev.muster.server.raft.state.Recovery;
+import dev.muster.server.raft.state.OfflineStateReader;
 import dev.muster.server.raft.transport.PeerAddresses;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.ReplicaException;
@@ -197,7 +197,7 @@ final class DamagedEntryTest {
 
         try (DataFolder folder = DataFolder.open(disk(0), "n1", "test", new Random(1))) {
             folder.updateIdentity(RaftGroupFixture.CLUSTER, Identity.Phase.MEMBER, List.of());
-            Recovery.RecoveredState recovered = Recovery.read(folder);
+            OfflineStateReader.RecoveredState recovered = OfflineStateReader.read(folder);
 
             assertThat(recovered.damage()).singleElement().asString().contains("is skipped", "wrong checksum");
             assertThat(recovered.isIncomplete()).isFalse();

@@ -12,7 +12,7 @@ import dev.muster.core.log.MalformedEntryException;
 import dev.muster.internal.v1.Command;
 import dev.muster.server.raft.log.Batch;
 import dev.muster.server.raft.log.GroupCommit;
-import dev.muster.server.raft.log.OpenWrites;
+import dev.muster.server.raft.log.PendingWriteState;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.v1.Instance;
 import dev.muster.v1.Reason;
@@ -69,21 +69,21 @@ final class GroupCommitTest {
     void refusalIsProbedUntilACommandIsCommitted() {
         commit.open(5);
         commit.probeAfterFailure();
-        assertThat(commit.openWrites()).isEqualTo(OpenWrites.NONE);
+        assertThat(commit.openWrites()).isEqualTo(PendingWriteState.NONE);
         submit(1);
-        assertThat(commit.openWrites()).isEqualTo(OpenWrites.WAITING);
+        assertThat(commit.openWrites()).isEqualTo(PendingWriteState.WAITING);
 
         answers.get(0).complete(notLeader());
         commit.probeAfterFailure();
         commit.probeAfterFailure();
         await().until(() -> answers.size() == 2);
         assertThat(commands(appended.get(1))).singleElement().matches(Command::hasBarrier);
-        assertThat(commit.openWrites()).isEqualTo(OpenWrites.REFUSED);
+        assertThat(commit.openWrites()).isEqualTo(PendingWriteState.REFUSED);
 
         answers.get(1).complete(null);
-        await().until(() -> commit.openWrites() == OpenWrites.NONE);
+        await().until(() -> commit.openWrites() == PendingWriteState.NONE);
         commit.probeAfterFailure();
-        assertThat(commit.openWrites()).isEqualTo(OpenWrites.NONE);
+        assertThat(commit.openWrites()).isEqualTo(PendingWriteState.NONE);
     }
 
     @Test

@@ -6,7 +6,7 @@ import static java.util.Objects.requireNonNullElse;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.core.Limits;
-import dev.muster.core.catalog.Registrations;
+import dev.muster.core.catalog.RegistrationEncoder;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Genesis;
 import dev.muster.server.Hang;
@@ -313,7 +313,7 @@ final class RaftGroupFixture implements AutoCloseable {
 
     static Command register(String service, String id) {
         return Command.newBuilder()
-                .setRegister(Registrations.of(RegisterRequest.newBuilder()
+                .setRegister(RegistrationEncoder.of(RegisterRequest.newBuilder()
                         .setInstance(Instance.newBuilder()
                                 .setKey(InstanceKey.newBuilder()
                                         .setService(service)

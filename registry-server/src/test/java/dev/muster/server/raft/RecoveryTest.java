@@ -9,7 +9,7 @@ import com.google.protobuf.CodedInputStream;
 import dev.muster.core.RegistryState;
 import dev.muster.server.Hang;
 import dev.muster.server.raft.preflight.StoragePreflight;
-import dev.muster.server.raft.state.Recovery;
+import dev.muster.server.raft.state.OfflineStateReader;
 import dev.muster.server.replica.Failures;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.storage.DataFolder;
@@ -83,7 +83,7 @@ final class RecoveryTest {
             state = leader.state();
         }
         for (int disk = 1; disk <= 3; disk++) {
-            Recovery.RecoveredState recovered = read(disk);
+            OfflineStateReader.RecoveredState recovered = read(disk);
             assertThat(recovered.state().catalog().instanceCount()).isEqualTo(100);
             assertThat(recovered.state().revision()).isGreaterThanOrEqualTo(state.revision());
             assertThat(recovered.committedIndex()).isLessThanOrEqualTo(recovered.index());
@@ -101,7 +101,7 @@ final class RecoveryTest {
                 .as("some were in the log when the leader was alone")
                 .anyMatch(write -> reasonOf(write) == Reason.REASON_UNKNOWN_OUTCOME);
 
-        Recovery.RecoveredState recovered = read(disk);
+        OfflineStateReader.RecoveredState recovered = read(disk);
         assertThat(recovered.state().catalog().instanceCount())
                 .isEqualTo(10 + writes.size() - Math.toIntExact(refused));
         assertThat(recovered.committedIndex()).isLessThan(recovered.index());
@@ -144,7 +144,7 @@ final class RecoveryTest {
         bytes[bytes.length / 2] ^= 4;
         Files.write(segment, bytes);
 
-        Recovery.RecoveredState recovered = read(1);
+        OfflineStateReader.RecoveredState recovered = read(1);
         assertThat(recovered.isIncomplete()).isTrue();
         assertThat(recovered.damage()).singleElement().asString().contains(segment.toString());
         assertThat(recovered.index()).isPositive().isLessThan(lastWritten);
@@ -174,14 +174,14 @@ final class RecoveryTest {
     @Test
     void halfWrittenLastEntryIsLeftOutAndNothingIsMissing() throws Exception {
         copyTheDisk();
-        Recovery.RecoveredState whole = read(1);
+        OfflineStateReader.RecoveredState whole = read(1);
         Path open = segment(name -> name.startsWith("log_inprogress"));
         try (FileChannel file = FileChannel.open(open, StandardOpenOption.WRITE)) {
             int end = endOfData(Files.readAllBytes(open));
             file.write(ByteBuffer.wrap(new byte[] {0x40, 1, 2, 3}), end);
         }
 
-        Recovery.RecoveredState recovered = read(1);
+        OfflineStateReader.RecoveredState recovered = read(1);
         assertThat(recovered.isIncomplete()).isFalse();
         assertThat(recovered.index()).isEqualTo(whole.index());
     }
@@ -208,9 +208,9 @@ final class RecoveryTest {
                 .hasMessageContaining("not the data folder of a node");
     }
 
-    private Recovery.RecoveredState read(int disk) {
+    private OfflineStateReader.RecoveredState read(int disk) {
         try (DataFolder folder = open(disk)) {
-            return Recovery.read(folder);
+            return OfflineStateReader.read(folder);
         }
     }
 

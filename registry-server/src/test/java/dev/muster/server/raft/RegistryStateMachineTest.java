@@ -19,7 +19,7 @@ import dev.muster.server.raft.config.RaftGroupConfig;
 import dev.muster.server.raft.log.DamagedEntryPolicyTest;
 import dev.muster.server.raft.snapshot.SnapshotStore;
 import dev.muster.server.raft.state.RegistryStateMachine;
-import dev.muster.server.replica.LocatedState;
+import dev.muster.server.replica.StateAtLogPosition;
 import dev.muster.server.replica.TermStart;
 import dev.muster.server.storage.DataFolder;
 import java.io.IOException;
@@ -89,7 +89,7 @@ final class RegistryStateMachineTest {
                 "c",
                 RaftGroupConfig.GROUP,
                 new SnapshotStore(folder),
-                Optional.of(new LocatedState(state, 1, 2)),
+                Optional.of(new StateAtLogPosition(state, 1, 2)),
                 DamagedEntryPolicyTest.withoutNode(),
                 (cause, message, why) -> {
                     throw new AssertionError(message, why);

@@ -20,7 +20,7 @@ import dev.muster.server.raft.snapshot.SnapshotStore;
 import dev.muster.server.raft.snapshot.SnapshotTrigger.Turn;
 import dev.muster.server.raft.state.RegistryStateMachine;
 import dev.muster.server.raft.state.SnapshotScheduler;
-import dev.muster.server.replica.LocatedState;
+import dev.muster.server.replica.StateAtLogPosition;
 import dev.muster.server.replica.TermStart;
 import dev.muster.server.storage.DataFolder;
 import java.io.IOException;
@@ -62,7 +62,7 @@ final class SnapshotSchedulerTest {
                 RaftGroupFixture.CLUSTER,
                 RaftGroupConfig.GROUP,
                 store,
-                Optional.of(new LocatedState(founded(), 1, 1)),
+                Optional.of(new StateAtLogPosition(founded(), 1, 1)),
                 DamagedEntryPolicyTest.withoutNode(),
                 (cause, message, why) -> {
                     throw new AssertionError(message, why);

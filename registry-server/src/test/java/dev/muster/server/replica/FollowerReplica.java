@@ -74,8 +74,8 @@ public final class FollowerReplica implements Replica {
     }
 
     @Override
-    public LocatedState located() {
-        return new LocatedState(state, leadership.term(), state.revision());
+    public StateAtLogPosition located() {
+        return new StateAtLogPosition(state, leadership.term(), state.revision());
     }
 
     @Override

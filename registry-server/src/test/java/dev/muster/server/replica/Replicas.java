@@ -2,7 +2,7 @@
 package dev.muster.server.replica;
 
 import dev.muster.core.Limits;
-import dev.muster.core.catalog.Registrations;
+import dev.muster.core.catalog.RegistrationEncoder;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Genesis;
 import dev.muster.internal.v1.OpenSession;
@@ -103,7 +103,7 @@ public final class Replicas {
 
     /** Registers an instance and returns its incarnation. */
     public static long registered(Replica replica, String service, String id, long lease) {
-        return done(replica, Command.newBuilder().setRegister(Registrations.of(register(service, id, lease))))
+        return done(replica, Command.newBuilder().setRegister(RegistrationEncoder.of(register(service, id, lease))))
                 .getRegister()
                 .getIncarnation();
     }

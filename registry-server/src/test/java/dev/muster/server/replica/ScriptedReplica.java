@@ -135,7 +135,7 @@ public final class ScriptedReplica implements Replica {
     }
 
     @Override
-    public LocatedState located() {
+    public StateAtLogPosition located() {
         maybeThrow();
         return real.located();
     }

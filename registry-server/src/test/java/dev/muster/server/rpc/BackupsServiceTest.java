@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.core.Limits;
-import dev.muster.core.catalog.Registrations;
+import dev.muster.core.catalog.RegistrationEncoder;
 import dev.muster.core.snapshot.SnapshotCodec;
 import dev.muster.core.snapshot.SnapshotCodec.Snapshot;
 import dev.muster.internal.v1.Command;
@@ -88,7 +88,7 @@ final class BackupsServiceTest {
             Replicas.done(
                     node.replica,
                     Command.newBuilder()
-                            .setRegister(Registrations.of(RegisterRequest.newBuilder()
+                            .setRegister(RegistrationEncoder.of(RegisterRequest.newBuilder()
                                     .setInstance(Replicas.instance("orders", "i" + i).toBuilder()
                                             .putMetadata("k", "v".repeat(4_000)))
                                     .build())));

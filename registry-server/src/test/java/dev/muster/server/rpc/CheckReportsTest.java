@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.muster.config.check.Check;
 import dev.muster.config.check.CheckProblem;
 import dev.muster.config.check.CheckResult;
-import dev.muster.config.check.Checkers;
+import dev.muster.config.check.CheckerNames;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.ExpireLeases;
 import dev.muster.internal.v1.Stamp;
@@ -62,7 +62,7 @@ final class CheckReportsTest {
     void checkIsUnattendedUnlessACheckerOfItsGroupAndServiceIsUp() {
         register("default/db/a", Status.STATUS_UP, 0, Map.of(Check.METADATA_KEY, CHECK));
         register("muster/checker.dmz/alpha", Status.STATUS_UP, 0, Map.of());
-        register("muster/checker.default/beta", Status.STATUS_UP, 0, Map.of(Checkers.SERVICES, "default/web"));
+        register("muster/checker.default/beta", Status.STATUS_UP, 0, Map.of(CheckerNames.SERVICES, "default/web"));
         register("muster/checker.default/gamma", Status.STATUS_STARTING, 0, Map.of());
 
         assertThat(explain(lookup("a"))).endsWith(UNATTENDED);
@@ -72,7 +72,7 @@ final class CheckReportsTest {
                 .asString()
                 .startsWith("1 health check does not run (group default): no checker");
 
-        register("muster/checker.default/gamma", Status.STATUS_UP, 0, Map.of(Checkers.SERVICES, "*/d*"));
+        register("muster/checker.default/gamma", Status.STATUS_UP, 0, Map.of(CheckerNames.SERVICES, "*/d*"));
 
         assertThat(explain(lookup("a"))).doesNotContain("check");
         assertThat(metrics()).containsExactly("muster_checkers 3.0", checks("passing"));

@@ -4,7 +4,7 @@ package dev.muster.server.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.config.check.Check;
-import dev.muster.core.catalog.Registrations;
+import dev.muster.core.catalog.RegistrationEncoder;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.ExpireLeases;
 import dev.muster.internal.v1.Stamp;
@@ -197,7 +197,7 @@ final class MaintenanceReportsTest {
                 .setLease(under)
                 .setSupersedes(supersedes)
                 .build();
-        return run(Command.newBuilder().setRegister(Registrations.of(request)))
+        return run(Command.newBuilder().setRegister(RegistrationEncoder.of(request)))
                 .getRegister()
                 .getIncarnation();
     }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import dev.muster.config.site.Mirrors;
+import dev.muster.config.site.MirrorNames;
 import dev.muster.config.system.SystemNames;
 import dev.muster.core.keyspace.Uint128;
 import dev.muster.server.ReferenceTable;
@@ -293,7 +293,7 @@ final class MetricsTest {
     }
 
     private void addSite() {
-        RegisterRequest.Builder report = Replicas.register(Mirrors.SITES, "east", 0).toBuilder();
+        RegisterRequest.Builder report = Replicas.register(MirrorNames.SITES, "east", 0).toBuilder();
         report.getInstanceBuilder().getKeyBuilder().setNamespace(SystemNames.NAMESPACE);
         node.registry().register(report.build());
     }

@@ -4,8 +4,8 @@ package dev.muster.server.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.memory.BudgetCategory;
 import dev.muster.memory.MemoryBudget;
-import dev.muster.memory.Use;
 import dev.muster.server.memory.FullHeap;
 import dev.muster.server.replica.FollowerReplica;
 import dev.muster.v1.ClientFrame;
@@ -33,7 +33,7 @@ final class StalledSessionsTest {
         try (leader;
                 follower) {
             follower.channel.shutdownNow();
-            await().until(() -> ofFollower.used() == 0 && ofLeader.used() == ofLeader.used(Use.CLIENTS));
+            await().until(() -> ofFollower.used() == 0 && ofLeader.used() == ofLeader.used(BudgetCategory.CLIENTS));
             assertThat(leader.failures).isEmpty();
             assertThat(follower.failures).isEmpty();
         }
@@ -43,9 +43,9 @@ final class StalledSessionsTest {
     void requestsAreFreedWhenTheirSessionExpires() {
         StalledSession.registerService(leader, 15);
         try (StalledSession stalled = new StalledSession(leader, 2_000, 1_000)) {
-            await().until(() -> ofLeader.used(Use.REQUESTS) > 1_000_000);
+            await().until(() -> ofLeader.used(BudgetCategory.REQUESTS) > 1_000_000);
 
-            await().until(() -> ofLeader.used(Use.REQUESTS) == 0);
+            await().until(() -> ofLeader.used(BudgetCategory.REQUESTS) == 0);
 
             assertThat(stalled.readToEnd()).startsWith("REASON_UNAVAILABLE: the node has discarded the replies");
         }
@@ -56,16 +56,16 @@ final class StalledSessionsTest {
     void aFollowerReceivesOnlyAWindowThatItCounts() {
         StalledSession.registerService(leader, 15);
         try (StalledSession stalled = new StalledSession(follower, 14, MINUTE_MILLIS)) {
-            await().until(() -> ofFollower.used(Use.ANSWERS) > LeaderBuffers.WINDOW_BYTES + 50_000);
+            await().until(() -> ofFollower.used(BudgetCategory.ANSWERS) > LeaderBuffers.WINDOW_BYTES + 50_000);
             TestStream<ClientFrame, ServerFrame> healthy = healthySession();
             for (int i = 0; i < 20; i++) {
                 renew(healthy);
             }
-            assertThat(ofLeader.used(Use.ANSWERS)).isGreaterThan(50_000);
+            assertThat(ofLeader.used(BudgetCategory.ANSWERS)).isGreaterThan(50_000);
 
             FullHeap.openBreaker(ofFollower);
 
-            await().until(() -> ofFollower.used(Use.ANSWERS) == 0);
+            await().until(() -> ofFollower.used(BudgetCategory.ANSWERS) == 0);
             assertThat(stalled.readToEnd()).startsWith("UNAVAILABLE");
             renew(healthy);
         }
@@ -86,13 +86,13 @@ final class StalledSessionsTest {
         StalledSession.registerService(leader, 15);
         TestStream<ClientFrame, ServerFrame> earlier = healthySession();
         try (StalledSession stalled = new StalledSession(follower, 100, MINUTE_MILLIS)) {
-            await().until(() -> ofFollower.used(Use.ANSWERS) > LeaderBuffers.WINDOW_BYTES);
+            await().until(() -> ofFollower.used(BudgetCategory.ANSWERS) > LeaderBuffers.WINDOW_BYTES);
             TestStream<ClientFrame, ServerFrame> later = healthySession();
-            await().until(() -> ofLeader.used(Use.ANSWERS) > 50_000);
+            await().until(() -> ofLeader.used(BudgetCategory.ANSWERS) > 50_000);
 
             FullHeap.openBreaker(ofLeader);
 
-            await().until(() -> ofLeader.used() == ofLeader.used(Use.CLIENTS));
+            await().until(() -> ofLeader.used() == ofLeader.used(BudgetCategory.CLIENTS));
             assertThat(stalled.readToEnd()).contains("UNAVAILABLE");
             renew(earlier);
             renew(later);
@@ -115,7 +115,7 @@ final class StalledSessionsTest {
         greedy.send(frame);
         await().until(ofLeader::isTight);
         greedy.send(frame);
-        await().until(() -> ofLeader.used(Use.ANSWERS) > 50_000);
+        await().until(() -> ofLeader.used(BudgetCategory.ANSWERS) > 50_000);
 
         FullHeap.openBreaker(ofLeader);
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import dev.muster.core.catalog.Registrations;
+import dev.muster.core.catalog.RegistrationEncoder;
 import dev.muster.internal.v1.Command;
 import dev.muster.server.Hang;
 import dev.muster.server.replica.Replicas;
@@ -129,7 +129,7 @@ final class WatchServiceTest {
                 node.cluster().status(StatusRequest.getDefaultInstance()).getWatches() == 1);
         int changes = 10_000;
         for (int i = 0; i < changes; i++) {
-            Replicas.done(node.replica, Command.newBuilder().setRegister(Registrations.of(large(i % 100))));
+            Replicas.done(node.replica, Command.newBuilder().setRegister(RegistrationEncoder.of(large(i % 100))));
         }
 
         call.request(Integer.MAX_VALUE);

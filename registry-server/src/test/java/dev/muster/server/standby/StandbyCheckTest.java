@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.muster.core.Limits;
 import dev.muster.core.RegistryState;
 import dev.muster.core.apply.Registry;
-import dev.muster.core.catalog.Registrations;
+import dev.muster.core.catalog.RegistrationEncoder;
 import dev.muster.core.snapshot.SnapshotCodec;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Genesis;
@@ -272,7 +272,7 @@ final class StandbyCheckTest {
             request.getInstanceBuilder().getKeyBuilder().setNamespace("muster");
             Replicas.done(
                     Objects.requireNonNull(replica),
-                    Command.newBuilder().setRegister(Registrations.of(request.build())));
+                    Command.newBuilder().setRegister(RegistrationEncoder.of(request.build())));
         }
 
         private void end(String message) {

@@ -16,7 +16,7 @@ import dev.muster.server.raft.transport.PeerConnector;
 import dev.muster.server.raft.transport.PeerLink;
 import dev.muster.server.raft.transport.PeerServer;
 import dev.muster.server.raft.transport.PingTopic;
-import dev.muster.server.rpc.FileDescriptors;
+import dev.muster.server.rpc.FileDescriptorShare;
 import dev.muster.tls.TlsCredentials;
 import dev.muster.tls.TlsFiles;
 import dev.muster.tls.authority.Subject;
@@ -101,7 +101,7 @@ final class CertificateGuardTest {
         NodeTls tls = new NodeTls(TlsMode.REQUIRE, engine, Optional.of(() -> own), () -> now);
         http = HttpPort.open(
                 ANY_PORT,
-                FileDescriptors.CLIENT_PORT,
+                FileDescriptorShare.CLIENT_PORT,
                 new MemoryBudget(256 << 20, System::nanoTime),
                 tls,
                 List.of(),

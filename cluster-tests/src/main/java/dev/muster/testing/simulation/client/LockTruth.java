@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.testing.simulation.client;
 
+import dev.muster.core.LockInstanceNames;
 import dev.muster.core.LockState;
-import dev.muster.core.Locks;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.lock.LockHold;
@@ -40,11 +40,11 @@ final class LockTruth {
     /** Records the state after a committed entry. */
     void advance(RegistryState state, long now) {
         Set<String> names = new TreeSet<>(current.keySet());
-        for (ServiceEntry service : state.catalog().servicesAfter(Locks.NAMESPACE, "")) {
-            if (!service.namespace().equals(Locks.NAMESPACE)) {
+        for (ServiceEntry service : state.catalog().servicesAfter(LockInstanceNames.NAMESPACE, "")) {
+            if (!service.namespace().equals(LockInstanceNames.NAMESPACE)) {
                 break;
             }
-            if (service.instance(Locks.HOLDER) != null) {
+            if (service.instance(LockInstanceNames.HOLDER) != null) {
                 names.add(service.service());
             }
         }

@@ -5,8 +5,8 @@ import dev.muster.client.Change;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.Key;
 import dev.muster.client.KeyspaceSpec;
+import dev.muster.core.LockInstanceNames;
 import dev.muster.core.LockState;
-import dev.muster.core.Locks;
 import dev.muster.core.RegistryState;
 import dev.muster.core.keyspace.Keyspace;
 import dev.muster.v1.LocksGrpc;
@@ -76,7 +76,7 @@ final class Operator {
     }
 
     private void takeAway(LockState lock) {
-        if (lock.state().featureLevel() >= Locks.FEATURE_LEVEL && process.chance(70)) {
+        if (lock.state().featureLevel() >= LockInstanceNames.FEATURE_LEVEL && process.chance(70)) {
             revoke(lock, process.chance(25));
             return;
         }
@@ -84,7 +84,7 @@ final class Operator {
         if (lock.hold() == null) {
             truth.removing(lock);
         }
-        InstanceKey key = InstanceKey.of(Locks.NAMESPACE, lock.name(), Locks.HOLDER);
+        InstanceKey key = InstanceKey.of(LockInstanceNames.NAMESPACE, lock.name(), LockInstanceNames.HOLDER);
         deregister(key, lock.incarnation(), Occurrence.LOCK_TAKEN_AWAY);
     }
 

@@ -2,8 +2,8 @@
 package dev.muster.testing.simulation.client;
 
 import dev.muster.client.InstanceKey;
+import dev.muster.core.LockInstanceNames;
 import dev.muster.core.LockState;
-import dev.muster.core.Locks;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
@@ -106,7 +106,7 @@ final class Truth {
 
         private void change(Incarnation incarnation, long revision, boolean present) {
             InstanceKey key = incarnation.key();
-            if (key.namespace().equals(Locks.NAMESPACE)) {
+            if (key.namespace().equals(LockInstanceNames.NAMESPACE)) {
                 return;
             }
             long now = clock.getAsLong();

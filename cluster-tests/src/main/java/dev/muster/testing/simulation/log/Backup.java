@@ -2,7 +2,7 @@
 package dev.muster.testing.simulation.log;
 
 import dev.muster.core.RegistryState;
-import dev.muster.server.replica.LocatedState;
+import dev.muster.server.replica.StateAtLogPosition;
 
 /** The committed state of a cluster at one moment, encoded as in a backup file. Immutable. */
 public final class Backup {
@@ -10,7 +10,7 @@ public final class Backup {
 
     /** A restored node has the backup as its first snapshot, in term 1 at index 1. */
     Backup(RegistryState state) {
-        this.snapshot = Snapshot.of(new LocatedState(state, 1, 1));
+        this.snapshot = Snapshot.of(new StateAtLogPosition(state, 1, 1));
     }
 
     /** Decodes the state. */

@@ -3,14 +3,14 @@ package dev.muster.testing.simulation.log;
 
 import dev.muster.core.RegistryState;
 import dev.muster.core.apply.EntryOutcome;
-import dev.muster.core.apply.UnknownLevelException;
+import dev.muster.core.apply.UnsupportedFeatureLevelException;
 import dev.muster.core.log.EntryCodec;
 import dev.muster.core.log.MalformedEntryException;
 import dev.muster.server.raft.config.RaftGroupConfig;
 import dev.muster.server.replica.AppliedEntry;
-import dev.muster.server.replica.LocatedState;
 import dev.muster.server.replica.ReplicaListener;
 import dev.muster.server.replica.ReplicaListeners;
+import dev.muster.server.replica.StateAtLogPosition;
 import dev.muster.testing.simulation.kernel.Scheduler;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -32,21 +32,21 @@ final class CommittedLog {
 
     private final Scheduler scheduler;
     private final String clusterId;
-    private final LocatedState start;
+    private final StateAtLogPosition start;
     private final List<Commit> commits = new ArrayList<>();
     private final List<Entry> uncertain = new ArrayList<>();
     private final ReplicaListeners listeners = new ReplicaListeners();
 
-    private LocatedState located;
+    private StateAtLogPosition located;
 
-    CommittedLog(Scheduler scheduler, String clusterId, LocatedState start) {
+    CommittedLog(Scheduler scheduler, String clusterId, StateAtLogPosition start) {
         this.scheduler = scheduler;
         this.clusterId = clusterId;
         this.start = start;
         this.located = start;
     }
 
-    LocatedState located() {
+    StateAtLogPosition located() {
         return located;
     }
 
@@ -67,7 +67,7 @@ final class CommittedLog {
         if (outcome != null) {
             announce(listeners, entry, commit.before(), outcome);
         }
-        located = new LocatedState(commit.after(), entry.term(), entry.index());
+        located = new StateAtLogPosition(commit.after(), entry.term(), entry.index());
         if (outcome != null) {
             listeners.onApplied(outcome.state());
         }
@@ -99,7 +99,7 @@ final class CommittedLog {
     }
 
     /** Fails unless the node has the state that the committed entries up to its index result in. */
-    void check(String node, LocatedState actual) {
+    void check(String node, StateAtLogPosition actual) {
         RegistryState expected = actual.index() == start.index()
                 ? start.state()
                 : commitAt(actual.index()).after();
@@ -147,7 +147,7 @@ final class CommittedLog {
                     state,
                     EntryCodec.locateCommands(
                             clusterId, RaftGroupConfig.GROUP, entry.data().asReadOnlyByteBuffer()));
-        } catch (MalformedEntryException | UnknownLevelException | IOException e) {
+        } catch (MalformedEntryException | UnsupportedFeatureLevelException | IOException e) {
             throw new AssertionError("log entry " + entry.index() + " cannot be read", e);
         }
     }

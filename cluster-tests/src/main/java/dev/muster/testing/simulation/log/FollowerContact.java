@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.testing.simulation.log;
 
-import dev.muster.server.replica.LocatedState;
+import dev.muster.server.replica.StateAtLogPosition;
 import dev.muster.testing.simulation.kernel.Host;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -30,7 +30,7 @@ final class FollowerContact {
     }
 
     /** Must be called after {@link #onHeard} and after each change of the state. */
-    void update(LocatedState state) {
+    void update(StateAtLogPosition state) {
         while (!pending.isEmpty()
                 && pending.element().commitIndex() <= state.index()
                 && pending.element().term() <= state.term()) {

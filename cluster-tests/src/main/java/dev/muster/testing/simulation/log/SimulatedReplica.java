@@ -15,13 +15,13 @@ import dev.muster.server.leadership.LeadershipController;
 import dev.muster.server.leadership.Member;
 import dev.muster.server.leadership.StepDownReason;
 import dev.muster.server.replica.Leadership;
-import dev.muster.server.replica.LocatedState;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.ProgressWaiters;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.ReplicaListener;
 import dev.muster.server.replica.ReplicaListeners;
+import dev.muster.server.replica.StateAtLogPosition;
 import dev.muster.server.replica.TermStart;
 import dev.muster.testing.simulation.kernel.Host;
 import dev.muster.testing.simulation.kernel.Scheduler;
@@ -67,7 +67,7 @@ public final class SimulatedReplica implements Replica {
     private final ProgressWaiters revisions = new ProgressWaiters(this::ownRevision);
     private final ProgressWaiters indexes = new ProgressWaiters(() -> located().index());
 
-    private LocatedState located;
+    private StateAtLogPosition located;
     private Leadership leadership = Leadership.unknown(0);
     private CompletableFuture<Void> transfer = CompletableFuture.completedFuture(null);
     /** The entry after which this node starts its term; 0 if it was not elected. */
@@ -126,7 +126,7 @@ public final class SimulatedReplica implements Replica {
     }
 
     @Override
-    public LocatedState located() {
+    public StateAtLogPosition located() {
         return located;
     }
 
@@ -316,7 +316,7 @@ public final class SimulatedReplica implements Replica {
             scheduler.trace(node(), "takes a snapshot at entry " + located.index());
         }
         Snapshot snapshot = disk.snapshot();
-        LocatedState readBack = snapshot.read();
+        StateAtLogPosition readBack = snapshot.read();
         log.committed().check(node(), readBack);
         return CompletableFuture.completedFuture(new SnapshotTaken(
                 snapshot.index(), readBack.state().revision(), snapshot.data().size()));
@@ -383,7 +383,7 @@ public final class SimulatedReplica implements Replica {
 
     private void apply(Entry entry) {
         if (entry.data().isEmpty()) {
-            publish(new LocatedState(state(), entry.term(), entry.index()));
+            publish(new StateAtLogPosition(state(), entry.term(), entry.index()));
             if (entry.index() == electedIndex) {
                 startTerm();
             }
@@ -391,12 +391,12 @@ public final class SimulatedReplica implements Replica {
         }
         EntryOutcome outcome = log.committed().apply(state(), entry);
         CommittedLog.announce(listeners, entry, state(), outcome);
-        publish(new LocatedState(outcome.state(), entry.term(), entry.index()));
+        publish(new StateAtLogPosition(outcome.state(), entry.term(), entry.index()));
         proposals.onApplied(entry, outcome);
         onStateApplied();
     }
 
-    private void publish(LocatedState next) {
+    private void publish(StateAtLogPosition next) {
         located = next;
         contact.update(next);
         indexes.onProgress(next.index());

@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 import dev.muster.core.RegistryState;
 import dev.muster.core.snapshot.SnapshotCodec;
 import dev.muster.server.raft.config.RaftGroupConfig;
-import dev.muster.server.replica.LocatedState;
+import dev.muster.server.replica.StateAtLogPosition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
@@ -14,7 +14,7 @@ record Snapshot(long term, long index, ByteString data) {
     /** What a node has before its first snapshot. */
     static final Snapshot NONE = new Snapshot(0, 0, ByteString.EMPTY);
 
-    static Snapshot of(LocatedState located) {
+    static Snapshot of(StateAtLogPosition located) {
         ByteString.Output out = ByteString.newOutput();
         try {
             SnapshotCodec.write(
@@ -27,12 +27,12 @@ record Snapshot(long term, long index, ByteString data) {
         return new Snapshot(located.term(), located.index(), out.toByteString());
     }
 
-    LocatedState read() {
+    StateAtLogPosition read() {
         try {
             RegistryState state = data.isEmpty()
                     ? RegistryState.empty()
                     : SnapshotCodec.read(data.newInput()).state();
-            return new LocatedState(state, term, index);
+            return new StateAtLogPosition(state, term, index);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -7,8 +7,8 @@ import dev.muster.client.LockRequest;
 import dev.muster.client.MusterLock;
 import dev.muster.client.internal.lock.hold.HeldLock;
 import dev.muster.core.Limits;
+import dev.muster.core.LockInstanceNames;
 import dev.muster.core.LockState;
-import dev.muster.core.Locks;
 import dev.muster.testing.simulation.kernel.Scheduler;
 import dev.muster.testing.simulation.network.SimulatedNetwork;
 import dev.muster.testing.simulation.node.SimulatedCluster;
@@ -97,7 +97,7 @@ final class LockServiceTest {
 
     @Test
     void waiterMovesToTheQueueAfterAnUpgrade() {
-        SimulatedCluster cluster = found(Locks.FEATURE_LEVEL - 1);
+        SimulatedCluster cluster = found(LockInstanceNames.FEATURE_LEVEL - 1);
         ClientProcess process = process("a", false);
         HeldLock first = (HeldLock) within(SECOND, process.client.lockAsync(JOBS));
         CompletableFuture<MusterLock> next = process.client.lockAsync(JOBS);

@@ -14,7 +14,7 @@ import dev.muster.client.InstanceStatus;
 import dev.muster.client.InstanceUpdate;
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.check.CheckProblem;
-import dev.muster.config.check.Checkers;
+import dev.muster.config.check.CheckerNames;
 import dev.muster.config.system.SystemNames;
 import dev.muster.core.Limits;
 import dev.muster.support.Seeds;
@@ -377,7 +377,7 @@ final class CheckerDecisionsTest {
     @Test
     void checkerThatSomebodyRemovesRegistersAgain() {
         start(1, "", "beta");
-        site.write(Change.deregister(InstanceKey.of(SystemNames.NAMESPACE, Checkers.service("default"), "beta")));
+        site.write(Change.deregister(InstanceKey.of(SystemNames.NAMESPACE, CheckerNames.service("default"), "beta")));
         site.problems.put(1, ILL);
 
         becomes("down: HTTP 503, seen by beta", 6 + PROMISED_SECONDS);

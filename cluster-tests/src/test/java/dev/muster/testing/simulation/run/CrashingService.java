@@ -8,7 +8,7 @@ import dev.muster.client.MusterLock;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.internal.GrpcClient;
 import dev.muster.config.check.Check;
-import dev.muster.core.Locks;
+import dev.muster.core.LockInstanceNames;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.event.EventRecord;
@@ -91,8 +91,9 @@ final class CrashingService {
 
     /** Whether the lock of the process is listed, and shown as held. */
     boolean hasLock(Member member) {
-        ServiceEntry lock =
-                site.state().catalog().service(Locks.NAMESPACE, member.host().name());
+        ServiceEntry lock = site.state()
+                .catalog()
+                .service(LockInstanceNames.NAMESPACE, member.host().name());
         return lock != null && lock.serving() == 1;
     }
 }

@@ -17,7 +17,7 @@ import dev.muster.config.check.ServicePatterns;
 import dev.muster.config.site.SiteReport;
 import dev.muster.core.Limits;
 import dev.muster.core.catalog.InstanceRecord;
-import dev.muster.sync.reconcile.Reserved;
+import dev.muster.sync.reconcile.ReservedNameRules;
 import dev.muster.testing.simulation.kernel.Host;
 import dev.muster.testing.simulation.network.SimulatedNetwork.Cut;
 import dev.muster.testing.simulation.node.SimulatedNode;
@@ -532,7 +532,7 @@ final class MirrorDecisionsTest {
         assertIdle();
         for (Place place : worlds.places) {
             assertThat(place.state().catalog().services())
-                    .allMatch(service -> service.size() == 0 || Reserved.isNamespace(service.namespace()));
+                    .allMatch(service -> service.size() == 0 || ReservedNameRules.isNamespace(service.namespace()));
         }
     }
 

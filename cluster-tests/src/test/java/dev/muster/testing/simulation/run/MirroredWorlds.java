@@ -23,12 +23,12 @@ import dev.muster.core.lease.Lease;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.sync.kubernetes.KubernetesApi;
-import dev.muster.sync.kubernetes.Pods;
+import dev.muster.sync.kubernetes.SitePodFollower;
 import dev.muster.sync.kubernetes.SliceBudget;
 import dev.muster.sync.mirror.Mirror;
 import dev.muster.sync.sites.FailoverRule;
+import dev.muster.sync.sites.MirrorSettings;
 import dev.muster.sync.sites.Site;
-import dev.muster.sync.sites.Sites;
 import dev.muster.testing.simulation.client.SimulatedClients;
 import dev.muster.testing.simulation.kernel.Host;
 import dev.muster.testing.simulation.kernel.Scheduler;
@@ -171,7 +171,7 @@ final class MirroredWorlds implements AutoCloseable {
                         var unused = ((HeldLock) lock).closeAsync();
                     },
                     log.andThen(line -> scheduler.trace(host.name(), line)));
-            Sites sites = new Sites(
+            MirrorSettings sites = new MirrorSettings(
                     Stream.concat(sources.keySet().stream(), kubernetes.keySet().stream())
                             .toList(),
                     STALE,
@@ -183,7 +183,7 @@ final class MirroredWorlds implements AutoCloseable {
                             sites,
                             connect(host),
                             sources::get,
-                            site -> new Pods(site, kubernetes.get(site), budget),
+                            site -> new SitePodFollower(site, kubernetes.get(site), budget),
                             platform));
             return host;
         }

@@ -4,9 +4,9 @@ package dev.muster.bridge.consul;
 import dev.muster.bridge.BridgeCaller;
 import dev.muster.bridge.BridgeResponse;
 import dev.muster.bridge.ChangeNotifier;
+import dev.muster.bridge.ClientView;
 import dev.muster.bridge.QuorumContact;
 import dev.muster.bridge.Renderer;
-import dev.muster.bridge.View;
 import dev.muster.response.Body;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -74,7 +74,7 @@ final class BlockingQuery {
         return contact.isCutOff() && query.maxWait().compareTo(CUT_OFF_WAIT) > 0 ? CUT_OFF_WAIT : query.maxWait();
     }
 
-    private void check(Supplier<View> views) {
+    private void check(Supplier<ClientView> views) {
         if (response.isDone()) {
             return;
         }
@@ -82,7 +82,7 @@ final class BlockingQuery {
             // Subscribe before the state is read, so that no change is missed.
             CompletableFuture<Void> change =
                     query.index() == 0 ? CompletableFuture.completedFuture(null) : changes.next();
-            View view = views.get();
+            ClientView view = views.get();
             QuorumContact contact = caller.contact();
             if (query.consistent()) {
                 contact.check();

@@ -3,8 +3,8 @@ package dev.muster.bridge.consul;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import dev.muster.bridge.BridgeInstances;
 import dev.muster.bridge.ConsulTags;
-import dev.muster.bridge.Instances;
 import dev.muster.v1.Endpoint;
 import dev.muster.v1.Instance;
 import dev.muster.v1.Status;
@@ -33,7 +33,7 @@ final class ConsulInstance {
 
     ConsulInstance(Instance instance) {
         this.instance = instance;
-        this.endpoint = Instances.mainEndpoint(instance);
+        this.endpoint = BridgeInstances.mainEndpoint(instance);
         this.tags = ConsulTags.of(instance).stream()
                 .map(tag -> tag.replace(WEIGHT, "=" + instance.getWeight()))
                 .toList();
@@ -66,7 +66,7 @@ final class ConsulInstance {
     }
 
     private CheckStatus checkStatus() {
-        return Instances.takesRequests(instance)
+        return BridgeInstances.takesRequests(instance)
                 ? registration.map(ConsulEntry::servingStatus).orElse(CheckStatus.PASSING)
                 : CheckStatus.CRITICAL;
     }
@@ -117,7 +117,7 @@ final class ConsulInstance {
      */
     JsonObject check() {
         boolean drains = instance.getStatus() == Status.STATUS_DRAINING
-                || (instance.getStatus() == Status.STATUS_UP && !Instances.takesRequests(instance));
+                || (instance.getStatus() == Status.STATUS_UP && !BridgeInstances.takesRequests(instance));
         String id = id();
         String checkId = registration.map(entry -> entry.check().id()).orElse("service:" + id);
         String name =
@@ -144,7 +144,7 @@ final class ConsulInstance {
     }
 
     private JsonObject meta() {
-        Map<String, String> metadata = Instances.metadata(instance);
+        Map<String, String> metadata = BridgeInstances.metadata(instance);
         metadata.remove(ConsulTags.ENTRY);
         metadata.putIfAbsent("secure", Boolean.toString(endpoint.getProtocol().equals("https")));
         for (Endpoint other : instance.getEndpointsList()) {

@@ -4,14 +4,14 @@ package dev.muster.bridge.consul;
 import com.google.common.collect.Lists;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
-import dev.muster.bridge.View;
+import dev.muster.bridge.ClientView;
 import dev.muster.core.EpochPosition;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.name.ServiceName;
 import dev.muster.response.Body;
-import dev.muster.response.Texts;
+import dev.muster.response.LazyTexts;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,10 +26,10 @@ enum ConsulLists {
     /** The names of all services with their tags. */
     SERVICES {
         @Override
-        Body list(View view, ConsulQuery query, String name) {
+        Body list(ClientView view, ConsulQuery query, String name) {
             List<ServiceEntry> services = view.services(query.namespace());
             return Body.streamed(
-                    Texts.list("{", Lists.transform(services, ConsulLists::withTags), ",", "}"),
+                    LazyTexts.list("{", Lists.transform(services, ConsulLists::withTags), ",", "}"),
                     (long) Body.REFERENCE_BYTES * services.size());
         }
     },
@@ -37,10 +37,10 @@ enum ConsulLists {
     /** The hosts of all instances. */
     NODES {
         @Override
-        Body list(View view, ConsulQuery query, String name) {
+        Body list(ClientView view, ConsulQuery query, String name) {
             List<InstanceRecord> hosts = firstOfEachHost(view.services(query.namespace()));
             return Body.streamed(
-                    Texts.array(Lists.transform(
+                    LazyTexts.array(Lists.transform(
                             hosts,
                             instance -> read(instance)
                                     .node()
@@ -53,7 +53,7 @@ enum ConsulLists {
     /** The checks of all services that have the status named in the path, or all checks for {@code any}. */
     CHECKS {
         @Override
-        Body list(View view, ConsulQuery query, String name) {
+        Body list(ClientView view, ConsulQuery query, String name) {
             Predicate<ConsulInstance> wanted = instance -> name.equals("any") || name.equals(instance.status());
             return select(view.services(query.namespace()), wanted, ConsulInstance::check);
         }
@@ -62,7 +62,7 @@ enum ConsulLists {
     /** The checks of a service. */
     SERVICE_CHECKS {
         @Override
-        Body list(View view, ConsulQuery query, String name) {
+        Body list(ClientView view, ConsulQuery query, String name) {
             return select(services(view, query, name), instance -> true, ConsulInstance::check);
         }
     },
@@ -70,7 +70,7 @@ enum ConsulLists {
     /** The instances of a service with their health. */
     HEALTH {
         @Override
-        Body list(View view, ConsulQuery query, String name) {
+        Body list(ClientView view, ConsulQuery query, String name) {
             Predicate<ConsulInstance> wanted =
                     instance -> (!query.passing() || instance.isPassing()) && instance.hasTags(query.tags());
             return select(services(view, query, name), wanted, instance -> instance.entry(query.datacenter()));
@@ -80,7 +80,7 @@ enum ConsulLists {
     /** The instances of a service without their health. */
     INSTANCES {
         @Override
-        Body list(View view, ConsulQuery query, String name) {
+        Body list(ClientView view, ConsulQuery query, String name) {
             Predicate<ConsulInstance> wanted = instance -> instance.hasTags(query.tags());
             return select(services(view, query, name), wanted, instance -> instance.catalogEntry(query.datacenter()));
         }
@@ -97,13 +97,13 @@ enum ConsulLists {
     private static final long EPOCH_STEP = 1_000_000_000_000L;
 
     /** Returns the list as JSON. {@code name} is the last part of the path. */
-    abstract Body list(View view, ConsulQuery query, String name);
+    abstract Body list(ClientView view, ConsulQuery query, String name);
 
     /**
      * Returns the blocking-query index of the list. {@code accessRevision} is a revision since which the access rules have not changed.
      * It is included because these rules decide what the list contains.
      */
-    long index(View view, ConsulQuery query, String name, long accessRevision) {
+    long index(ClientView view, ConsulQuery query, String name, long accessRevision) {
         long newest = switch (this) {
             case SERVICES, NODES, CHECKS -> view.revision(query.namespace());
             case SERVICE_CHECKS, HEALTH, INSTANCES -> {
@@ -118,7 +118,7 @@ enum ConsulLists {
         return Math.max(LOWEST_INDEX, (state.epochOrdinal() - 1) * EPOCH_STEP + Math.max(revision, accessRevision));
     }
 
-    private static List<ServiceEntry> services(View view, ConsulQuery query, String name) {
+    private static List<ServiceEntry> services(ClientView view, ConsulQuery query, String name) {
         @Nullable ServiceEntry service = view.service(ServiceName.of(query.namespace(), name));
         return service == null ? List.of() : List.of(service);
     }
@@ -140,13 +140,13 @@ enum ConsulLists {
 
     private static Body select(
             List<ServiceEntry> services, Predicate<ConsulInstance> wanted, Function<ConsulInstance, JsonObject> form) {
-        Iterable<String> entries = Texts.each(
+        Iterable<String> entries = LazyTexts.each(
                 services,
                 service -> Lists.transform(service.instances(), record -> {
                     ConsulInstance instance = read(record);
                     return wanted.test(instance) ? form.apply(instance).toString() : "";
                 }));
-        return Body.streamed(Texts.array(entries), (long) Body.REFERENCE_BYTES * services.size());
+        return Body.streamed(LazyTexts.array(entries), (long) Body.REFERENCE_BYTES * services.size());
     }
 
     private static ConsulInstance read(InstanceRecord record) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.bridge.dns;
 
-import dev.muster.bridge.View;
+import dev.muster.bridge.ClientView;
 import dev.muster.bridge.dns.ServiceRecords.Selection;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.name.ServiceName;
@@ -18,14 +18,14 @@ import java.util.List;
  *   <li>{@code 0a000005.addr.consul}: the address 10.0.0.5
  * </ul>
  */
-final class ConsulNaming implements Naming {
+final class ConsulNaming implements ZoneResolver {
     private final String datacenter;
     private final String addressDomain;
     private final ServiceAnswers services;
 
     ConsulNaming(String zone, String datacenter, ServiceAnswers services) {
         this.datacenter = datacenter;
-        this.addressDomain = Names.ADDRESSES + "." + datacenter + "." + zone;
+        this.addressDomain = DnsNames.ADDRESSES + "." + datacenter + "." + zone;
         this.services = services;
     }
 
@@ -35,38 +35,38 @@ final class ConsulNaming implements Naming {
     }
 
     @Override
-    public DnsAnswer answer(List<String> labels, int type, View view) {
-        String last = Names.last(labels);
-        List<String> below = Names.withoutLast(labels, 1);
+    public DnsAnswer answer(List<String> labels, int type, ClientView view) {
+        String last = DnsNames.last(labels);
+        List<String> below = DnsNames.withoutLast(labels, 1);
         if (last.equals(datacenter)) {
             return below.isEmpty() ? DnsAnswer.NO_RECORDS : inDatacenter(below, type, view);
         }
-        if (!last.equals(Names.SERVICES)
+        if (!last.equals(DnsNames.SERVICES)
                 && !below.isEmpty()
-                && Names.last(below).equals(Names.SERVICES)) {
+                && DnsNames.last(below).equals(DnsNames.SERVICES)) {
             // This cluster cannot know whether a service exists in another data center.
             return DnsAnswer.of(ResponseCode.SERVER_FAILURE);
         }
         return inDatacenter(labels, type, view);
     }
 
-    private DnsAnswer inDatacenter(List<String> labels, int type, View view) {
-        List<String> below = Names.withoutLast(labels, 1);
-        return switch (Names.last(labels)) {
-            case Names.SERVICES -> below.isEmpty() ? DnsAnswer.NO_RECORDS : services(below, type, view);
-            case Names.ADDRESSES -> DnsAnswer.ofAddressName(below, type);
+    private DnsAnswer inDatacenter(List<String> labels, int type, ClientView view) {
+        List<String> below = DnsNames.withoutLast(labels, 1);
+        return switch (DnsNames.last(labels)) {
+            case DnsNames.SERVICES -> below.isEmpty() ? DnsAnswer.NO_RECORDS : services(below, type, view);
+            case DnsNames.ADDRESSES -> DnsAnswer.ofAddressName(below, type);
             default -> hasUnderscores(labels) ? services(labels, type, view) : DnsAnswer.NO_SUCH_NAME;
         };
     }
 
-    private DnsAnswer services(List<String> labels, int type, View view) {
-        String last = Names.last(labels);
+    private DnsAnswer services(List<String> labels, int type, ClientView view) {
+        String last = DnsNames.last(labels);
         if (!hasUnderscores(labels)) {
-            return service(last, String.join(".", Names.withoutLast(labels, 1)), type, view);
+            return service(last, String.join(".", DnsNames.withoutLast(labels, 1)), type, view);
         }
         return labels.size() == 1
                 ? DnsAnswer.NO_RECORDS
-                : service(labels.get(0).substring(1), last.equals(Names.TCP) ? "" : last.substring(1), type, view);
+                : service(labels.get(0).substring(1), last.equals(DnsNames.TCP) ? "" : last.substring(1), type, view);
     }
 
     /** Whether the labels are {@code _SERVICE._TAG}, or only {@code _TAG}. */
@@ -74,7 +74,7 @@ final class ConsulNaming implements Naming {
         return labels.size() <= 2 && labels.stream().allMatch(label -> label.length() > 1 && label.startsWith("_"));
     }
 
-    private DnsAnswer service(String service, String tag, int type, View view) {
+    private DnsAnswer service(String service, String tag, int type, ClientView view) {
         ServiceEntry found = view.service(ServiceName.of(ServiceName.DEFAULT_NAMESPACE, service));
         return found == null
                 ? DnsAnswer.NO_SUCH_NAME

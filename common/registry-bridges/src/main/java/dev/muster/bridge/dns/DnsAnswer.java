@@ -36,14 +36,14 @@ record DnsAnswer(
     }
 
     /**
-     * Answers a query for a name that encodes an IP address, such as {@code 0a000005.addr.muster} from {@link Names#of}. {@code labels}
+     * Answers a query for a name that encodes an IP address, such as {@code 0a000005.addr.muster} from {@link DnsNames#of}. {@code labels}
      * are the labels before the address domain, here {@code addr.muster}.
      */
     static DnsAnswer ofAddressName(List<String> labels, int type) {
         if (labels.isEmpty()) {
             return NO_RECORDS;
         }
-        byte[] address = labels.size() == 1 ? Names.parse(labels.get(0)) : null;
+        byte[] address = labels.size() == 1 ? DnsNames.parse(labels.get(0)) : null;
         if (address == null) {
             return NO_SUCH_NAME;
         }

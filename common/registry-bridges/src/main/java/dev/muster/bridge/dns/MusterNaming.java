@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.bridge.dns;
 
-import dev.muster.bridge.View;
+import dev.muster.bridge.ClientView;
 import dev.muster.bridge.dns.ServiceRecords.Selection;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.name.ServiceName;
@@ -22,18 +22,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Services and namespaces can contain dots. If a name fits several services, it means the one with the shortest namespace.
  */
-final class MusterNaming implements Naming {
+final class MusterNaming implements ZoneResolver {
     static final String ZONE = "muster";
 
-    private static final String ADDRESS_DOMAIN = Names.ADDRESSES + "." + ZONE;
+    private static final String ADDRESS_DOMAIN = DnsNames.ADDRESSES + "." + ZONE;
     private static final String NAMESPACES = "ns";
     /** A record type that no record has. It yields an answer without records. */
     private static final int NO_TYPE = 0;
 
     private final ServiceAnswers services;
-    private final DottedNames dotted;
+    private final DottedNameIndex dotted;
 
-    MusterNaming(ServiceAnswers services, DottedNames dotted) {
+    MusterNaming(ServiceAnswers services, DottedNameIndex dotted) {
         this.services = services;
         this.dotted = dotted;
     }
@@ -44,23 +44,23 @@ final class MusterNaming implements Naming {
     }
 
     @Override
-    public DnsAnswer answer(List<String> labels, int type, View view) {
-        List<String> below = Names.withoutLast(labels, 1);
-        return switch (Names.last(labels)) {
-            case Names.SERVICES -> {
+    public DnsAnswer answer(List<String> labels, int type, ClientView view) {
+        List<String> below = DnsNames.withoutLast(labels, 1);
+        return switch (DnsNames.last(labels)) {
+            case DnsNames.SERVICES -> {
                 DnsAnswer found = find(ServiceName.DEFAULT_NAMESPACE, below, type, view);
                 yield found != null ? found : withoutService(inDefaultNamespace(below), view);
             }
             case NAMESPACES -> inAnyNamespace(below, type, view);
-            case Names.ADDRESSES -> DnsAnswer.ofAddressName(below, type);
+            case DnsNames.ADDRESSES -> DnsAnswer.ofAddressName(below, type);
             default -> DnsAnswer.NO_SUCH_NAME;
         };
     }
 
-    private DnsAnswer inAnyNamespace(List<String> labels, int type, View view) {
+    private DnsAnswer inAnyNamespace(List<String> labels, int type, ClientView view) {
         for (int depth = 1; depth < labels.size(); depth++) {
-            String namespace = String.join(".", Names.last(labels, depth));
-            DnsAnswer found = find(namespace, Names.withoutLast(labels, depth), type, view);
+            String namespace = String.join(".", DnsNames.last(labels, depth));
+            DnsAnswer found = find(namespace, DnsNames.withoutLast(labels, depth), type, view);
             if (found != null) {
                 return found;
             }
@@ -69,8 +69,8 @@ final class MusterNaming implements Naming {
     }
 
     /** Returns the answer for the part of a name before its namespace; null if it names no service. */
-    private @Nullable DnsAnswer find(String namespace, List<String> labels, int type, View view) {
-        int tcp = labels.indexOf(Names.TCP);
+    private @Nullable DnsAnswer find(String namespace, List<String> labels, int type, ClientView view) {
+        int tcp = labels.indexOf(DnsNames.TCP);
         if (tcp < 0) {
             return service(namespace, String.join(".", labels), "", type, view);
         }
@@ -88,7 +88,7 @@ final class MusterNaming implements Naming {
                 : null;
     }
 
-    private @Nullable DnsAnswer service(String namespace, String service, String endpoint, int type, View view) {
+    private @Nullable DnsAnswer service(String namespace, String service, String endpoint, int type, ClientView view) {
         ServiceEntry found = view.service(ServiceName.of(namespace, service));
         return found == null ? null : services.answer(found, new Selection(endpoint, "", ADDRESS_DOMAIN), type, view);
     }
@@ -97,9 +97,9 @@ final class MusterNaming implements Naming {
      * Answers for a name, including its namespace, that matches no service. The name exists without records if it is a single label or a
      * suffix of a service's name. Otherwise it does not exist (NXDOMAIN).
      */
-    private DnsAnswer withoutService(List<String> labels, View view) {
+    private DnsAnswer withoutService(List<String> labels, ClientView view) {
         List<String> end = new ArrayList<>(labels);
-        end.remove(Names.TCP);
+        end.remove(DnsNames.TCP);
         return end.size() <= 1 || dotted.anyEndsWith(String.join(".", end), view)
                 ? DnsAnswer.NO_RECORDS
                 : DnsAnswer.NO_SUCH_NAME;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.bridge.dns;
 
-import dev.muster.bridge.View;
+import dev.muster.bridge.ClientView;
 import dev.muster.bridge.dns.ServiceRecords.Selection;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.name.ServiceName;
@@ -25,7 +25,7 @@ final class ServiceAnswers {
     }
 
     /** Returns the records of the requested type for the selected endpoints of a service. {@code service} has to come from {@code view}. */
-    DnsAnswer answer(ServiceEntry service, Selection selection, int type, View view) {
+    DnsAnswer answer(ServiceEntry service, Selection selection, int type, ClientView view) {
         return switch (type) {
             case RecordType.A, RecordType.ANY ->
                 DnsAnswer.addresses(records(service, selection, view).ipv4());
@@ -39,7 +39,7 @@ final class ServiceAnswers {
         };
     }
 
-    private ServiceRecords records(ServiceEntry service, Selection selection, View view) {
+    private ServiceRecords records(ServiceEntry service, Selection selection, ClientView view) {
         Key key = new Key(service.name(), selection);
         long epoch = view.state().epochId();
         Cached known = cache.get(key, Cached.class);

@@ -2,8 +2,8 @@
 package dev.muster.bridge.dns;
 
 import com.google.protobuf.ByteString;
+import dev.muster.bridge.BridgeInstances;
 import dev.muster.bridge.ConsulTags;
-import dev.muster.bridge.Instances;
 import dev.muster.core.Limits;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
@@ -65,7 +65,7 @@ record ServiceRecords(
             }
             if (record.serving()) {
                 Instance instance = record.toInstance();
-                if (Instances.takesRequests(instance) && selection.includes(instance)) {
+                if (BridgeInstances.takesRequests(instance) && selection.includes(instance)) {
                     endpoint(instance, selection.endpoint())
                             .ifPresent(at -> found.add(new Server(at, instance.getWeight())));
                 }
@@ -77,8 +77,8 @@ record ServiceRecords(
         Map<String, byte[]> addresses = new LinkedHashMap<>();
         for (Server server : found) {
             String host = server.endpoint().getHost();
-            byte[] address = Names.address(host);
-            String target = address == null ? host : Names.of(address, selection.addressDomain());
+            byte[] address = DnsNames.address(host);
+            String target = address == null ? host : DnsNames.of(address, selection.addressDomain());
             if (address != null) {
                 addresses.put(target, address);
             }
@@ -89,7 +89,7 @@ record ServiceRecords(
                 addresses(addresses, false),
                 List.copyOf(servers),
                 addresses.entrySet().stream()
-                        .map(named -> ResourceRecord.address(Names.encode(named.getKey()), named.getValue()))
+                        .map(named -> ResourceRecord.address(DnsNames.encode(named.getKey()), named.getValue()))
                         .toList());
     }
 
@@ -105,7 +105,7 @@ record ServiceRecords(
 
     private static Optional<Endpoint> endpoint(Instance instance, String name) {
         return name.isEmpty()
-                ? Optional.of(Instances.mainEndpoint(instance))
+                ? Optional.of(BridgeInstances.mainEndpoint(instance))
                 : instance.getEndpointsList().stream()
                         .filter(endpoint -> endpoint.getName().equals(name))
                         .findFirst();
@@ -125,6 +125,6 @@ record ServiceRecords(
                 .putShort((short) port)
                 .flip());
         return new ResourceRecord(
-                ResourceRecord.ASKED_NAME, RecordType.SRV, priorityWeightAndPort.concat(Names.encode(target)));
+                ResourceRecord.ASKED_NAME, RecordType.SRV, priorityWeightAndPort.concat(DnsNames.encode(target)));
     }
 }

@@ -2,13 +2,13 @@
 package dev.muster.bridge.dns;
 
 import com.google.protobuf.ByteString;
-import dev.muster.bridge.View;
+import dev.muster.bridge.ClientView;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * A zone: the records at its apex, and a {@link Naming} for the names below. Confined to one thread.
+ * A zone: the records at its apex, and a {@link ZoneResolver} for the names below. Confined to one thread.
  *
  * <p>A name that has other names below it exists, even if it has no records. This matters because resolvers ask for the parent domains of
  * a name first, and conclude from NXDOMAIN for a parent that nothing exists below it (RFC 8020).
@@ -16,15 +16,15 @@ import java.util.List;
 final class Zone {
     private final String name;
     private final List<String> top;
-    private final Naming naming;
+    private final ZoneResolver naming;
     /** The SOA record for negative answers. With it, resolvers cache them for a second (RFC 2308). */
     private final ResourceRecord authority;
 
-    Zone(String name, Naming naming) {
+    Zone(String name, ZoneResolver naming) {
         this.name = name;
         this.top = List.of(name.split("\\.", -1));
         this.naming = naming;
-        this.authority = startOfAuthority(Names.encode(name));
+        this.authority = startOfAuthority(DnsNames.encode(name));
     }
 
     /** The number of labels in the name of the zone. */
@@ -33,7 +33,7 @@ final class Zone {
     }
 
     boolean contains(List<String> labels) {
-        return labels.size() >= depth() && Names.last(labels, depth()).equals(top);
+        return labels.size() >= depth() && DnsNames.last(labels, depth()).equals(top);
     }
 
     /**
@@ -42,8 +42,8 @@ final class Zone {
      * @param labels the parts of the name in lower case
      * @param server the address to which the query was sent; the wildcard address if that is not known
      */
-    DnsAnswer answer(List<String> labels, int type, View view, InetAddress server) {
-        List<String> below = Names.withoutLast(labels, depth());
+    DnsAnswer answer(List<String> labels, int type, ClientView view, InetAddress server) {
+        List<String> below = DnsNames.withoutLast(labels, depth());
         DnsAnswer answer = below.isEmpty() ? atTop(type, server) : naming.answer(below, type, view);
         return answer.isNegative() ? answer.withAuthority(authority) : answer;
     }
@@ -61,7 +61,7 @@ final class Zone {
 
     /** Returns the NS record. A node names only itself, because it does not know whether and where the others serve DNS. */
     private DnsAnswer nameServer(byte[] address) {
-        ByteString target = Names.encode(Names.of(address, naming.addressDomain()));
+        ByteString target = DnsNames.encode(DnsNames.of(address, naming.addressDomain()));
         return DnsAnswer.of(
                 List.of(new ResourceRecord(ResourceRecord.ASKED_NAME, RecordType.NS, target)),
                 List.of(ResourceRecord.address(target, address)));
@@ -79,6 +79,8 @@ final class Zone {
         return new ResourceRecord(
                 owner,
                 RecordType.SOA,
-                Names.encode(name).concat(Names.encode("hostmaster." + name)).concat(times));
+                DnsNames.encode(name)
+                        .concat(DnsNames.encode("hostmaster." + name))
+                        .concat(times));
     }
 }

@@ -22,7 +22,7 @@ public final class Zones {
      */
     public Zones(List<String> consulZones, String datacenter, LongSupplier nanos, BoundedCache cache) {
         ServiceAnswers services = new ServiceAnswers(cache);
-        zones.add(new Zone(MusterNaming.ZONE, new MusterNaming(services, new DottedNames(nanos))));
+        zones.add(new Zone(MusterNaming.ZONE, new MusterNaming(services, new DottedNameIndex(nanos))));
         consulZones.forEach(zone -> zones.add(new Zone(zone, new ConsulNaming(zone, datacenter, services))));
         zones.sort(Comparator.comparingInt(Zone::depth).reversed());
     }

@@ -16,9 +16,9 @@ record DataCenter(boolean isAmazon, Optional<String> machine, Optional<String> z
     private static final String MACHINE = "instance-id";
     private static final String ZONE = "availability-zone";
 
-    static DataCenter of(PostedFields instance) {
-        PostedFields info = instance.object(FIELD);
-        PostedFields metadata = info.object("metadata");
+    static DataCenter of(EurekaJsonReader instance) {
+        EurekaJsonReader info = instance.object(FIELD);
+        EurekaJsonReader metadata = info.object("metadata");
         return info.text("name").orElse("").equals(AMAZON)
                 ? new DataCenter(true, metadata.text(MACHINE), metadata.text(ZONE))
                 : OWN;

@@ -6,9 +6,9 @@ import com.google.protobuf.ByteString;
 import dev.muster.bridge.BridgeCaller;
 import dev.muster.bridge.BridgeRequest;
 import dev.muster.bridge.BridgeResponse;
+import dev.muster.bridge.ClientView;
 import dev.muster.bridge.HttpBridge;
 import dev.muster.bridge.QuorumContact;
-import dev.muster.bridge.View;
 import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
@@ -124,7 +124,7 @@ public final class EurekaBridge implements HttpBridge {
     }
 
     private static BridgeResponse application(BridgeRequest request, BridgeCaller caller, ServiceName name) {
-        View view = caller.view();
+        ClientView view = caller.view();
         ServiceEntry service = view.service(name);
         if (service == null || service.size() == 0) {
             throw Rejection.of(Reason.REASON_NOT_FOUND, "service " + name + " has no instances");
@@ -136,7 +136,7 @@ public final class EurekaBridge implements HttpBridge {
     }
 
     private static BridgeResponse instance(BridgeRequest request, BridgeCaller caller, InstanceName name) {
-        View view = caller.view();
+        ClientView view = caller.view();
         ServiceEntry service = view.service(name.service());
         InstanceRecord instance = service == null ? null : service.instance(name.id());
         if (instance == null) {

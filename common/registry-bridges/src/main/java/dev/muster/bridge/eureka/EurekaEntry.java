@@ -29,7 +29,8 @@ record EurekaEntry(EurekaStatus reported, EurekaStatus override, EurekaFields fi
             return Optional.empty();
         }
         try {
-            PostedFields stored = new PostedFields(JsonParser.parseString(text).getAsJsonObject());
+            EurekaJsonReader stored =
+                    new EurekaJsonReader(JsonParser.parseString(text).getAsJsonObject());
             EurekaEntry entry = new EurekaEntry(
                     EurekaStatus.parse(stored.text(REPORTED)),
                     EurekaStatus.parse(stored.text(OVERRIDE)),

@@ -47,7 +47,7 @@ record EurekaFields(Map<String, String> texts, Map<String, String> metadata, Eur
     }
 
     /** Reads a registration, or the result of {@link #toJson}. */
-    static EurekaFields of(PostedFields all) {
+    static EurekaFields of(EurekaJsonReader all) {
         Map<String, String> texts = new TreeMap<>();
         TEXTS.forEach(name -> all.text(name).ifPresent(value -> texts.put(name, value)));
         all.time(LAST_DIRTY).ifPresent(time -> texts.put(LAST_DIRTY, time.toString()));

@@ -9,7 +9,7 @@ import dev.muster.bridge.BridgeRequest;
 import dev.muster.core.Rejection;
 import dev.muster.core.access.AccessControl;
 import dev.muster.core.catalog.ServiceEntry;
-import dev.muster.response.Texts;
+import dev.muster.response.LazyTexts;
 import dev.muster.v1.Instance;
 
 /** The two wire formats of Eureka. */
@@ -35,12 +35,12 @@ enum EurekaFormat {
 
         @Override
         Iterable<String> application(ServiceEntry service, AccessControl access) {
-            return Texts.enclosed("{\"application\":", listEntry(service, access), "}");
+            return LazyTexts.enclosed("{\"application\":", listEntry(service, access), "}");
         }
 
         @Override
         Iterable<String> listEntry(ServiceEntry service, AccessControl access) {
-            return Texts.list(
+            return LazyTexts.list(
                     "{\"name\":\"" + EurekaInstance.application(service.service()) + "\",\"instance\":[",
                     Lists.transform(
                             service.instances(),
@@ -89,7 +89,7 @@ enum EurekaFormat {
 
         @Override
         Iterable<String> listEntry(ServiceEntry service, AccessControl access) {
-            return Texts.enclosed(
+            return LazyTexts.enclosed(
                     "<application><name>" + EurekaInstance.application(service.service()) + "</name>",
                     Lists.transform(service.instances(), instance -> instance(instance.toInstance(), access)),
                     "</application>");

@@ -2,7 +2,7 @@
 package dev.muster.bridge.eureka;
 
 import com.google.gson.JsonObject;
-import dev.muster.bridge.Instances;
+import dev.muster.bridge.BridgeInstances;
 import dev.muster.core.Limits;
 import dev.muster.core.Rejection;
 import dev.muster.core.access.AccessControl;
@@ -24,12 +24,12 @@ final class EurekaInstance {
     private EurekaInstance() {}
 
     /** Returns the id that an instance which a client sends has in this registry. */
-    static String id(PostedFields posted) {
+    static String id(EurekaJsonReader posted) {
         return EurekaNames.id(sentId(posted));
     }
 
     /** Returns the id that the client uses in its calls. */
-    private static String sentId(PostedFields posted) {
+    private static String sentId(EurekaJsonReader posted) {
         return posted.text(EurekaFields.ID)
                 .or(() -> DataCenter.of(posted).machine())
                 .or(() -> posted.text(EurekaFields.HOST))
@@ -37,7 +37,7 @@ final class EurekaInstance {
     }
 
     /** Converts an instance that a client sends. {@code override} is the status that an operator has set for it. */
-    static Instance read(InstanceName name, PostedFields posted, EurekaStatus override) {
+    static Instance read(InstanceName name, EurekaJsonReader posted, EurekaStatus override) {
         String host = EurekaNames.host(posted);
         EurekaFields fields = EurekaFields.of(posted)
                 .withDeviation(EurekaFields.ID, sentId(posted), name.id())
@@ -61,7 +61,7 @@ final class EurekaInstance {
      * Returns the endpoints of the enabled ports. Without a secure port, the plain port counts even if it is disabled, because Eureka
      * clients call it then.
      */
-    private static List<Endpoint> endpoints(PostedFields posted, String host) {
+    private static List<Endpoint> endpoints(EurekaJsonReader posted, String host) {
         Optional<Integer> secure =
                 posted.isEnabled("securePort").orElse(false) ? posted.port("securePort") : Optional.empty();
         List<Endpoint> endpoints = new ArrayList<>();
@@ -95,7 +95,7 @@ final class EurekaInstance {
         String service = instance.getKey().getService();
         EurekaFields sent = entry.map(EurekaEntry::fields).orElse(EurekaFields.NONE);
         EurekaFields fields = access.isOpen() ? sent : sent.withoutOtherVips(service);
-        Endpoint main = Instances.mainEndpoint(instance);
+        Endpoint main = BridgeInstances.mainEndpoint(instance);
         Optional<Endpoint> secure = secureEndpoint(instance, main);
         JsonObject written = new JsonObject();
         written.addProperty(EurekaFields.ID, instance.getKey().getId());
@@ -133,7 +133,7 @@ final class EurekaInstance {
      */
     private static JsonObject metadata(Instance instance, EurekaFields fields) {
         Map<String, String> all = new TreeMap<>(fields.metadata());
-        all.putAll(Instances.metadata(instance));
+        all.putAll(BridgeInstances.metadata(instance));
         JsonObject written = new JsonObject();
         all.forEach((name, value) -> {
             if (XmlTree.isElement(name)) {

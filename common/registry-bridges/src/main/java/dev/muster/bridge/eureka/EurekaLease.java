@@ -20,8 +20,8 @@ record EurekaLease(int duration, int interval) {
     private static final String INTERVAL = "renewalIntervalInSecs";
 
     /** Reads the lease of a registration. A missing time gets its default, and so does 0, which clients send for a time that is not set. */
-    static EurekaLease of(PostedFields instance) {
-        PostedFields lease = instance.object(FIELD);
+    static EurekaLease of(EurekaJsonReader instance) {
+        EurekaJsonReader lease = instance.object(FIELD);
         return new EurekaLease(
                 lease.number(DURATION).filter(seconds -> seconds > 0).orElse(DEFAULT.duration),
                 lease.number(INTERVAL).filter(seconds -> seconds > 0).orElse(DEFAULT.interval));

@@ -4,14 +4,14 @@ package dev.muster.bridge.eureka;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.muster.bridge.BridgeResponse;
+import dev.muster.bridge.ClientView;
 import dev.muster.bridge.Renderer;
-import dev.muster.bridge.View;
 import dev.muster.core.access.AccessControl;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.memory.BoundedCache;
 import dev.muster.response.Body;
-import dev.muster.response.Texts;
+import dev.muster.response.LazyTexts;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -57,14 +57,14 @@ final class EurekaLists {
      * @param compressed empty if the list is too long
      */
     private record Cached(long catalog, long access, long reusableUntil, Optional<ByteString> compressed) {
-        boolean isFor(View view, long now) {
+        boolean isFor(ClientView view, long now) {
             return access == view.state().access().fingerprint()
                     && (catalog == view.state().catalog().fingerprint() || now - reusableUntil < 0);
         }
     }
 
     /** Returns the list. It is compressed with gzip only if the client accepts that. */
-    CompletableFuture<BridgeResponse> get(View view, String namespace, EurekaFormat form, boolean acceptsGzip) {
+    CompletableFuture<BridgeResponse> get(ClientView view, String namespace, EurekaFormat form, boolean acceptsGzip) {
         Key key = new Key(namespace, view.roles(), form);
         Cached known = cache.get(key, Cached.class);
         return known != null && known.compressed().isPresent() && known.isFor(view, nanos.getAsLong())
@@ -81,7 +81,7 @@ final class EurekaLists {
                         form.contentType(), new Body.Streamed(() -> decompress(compressed), compressed.size()));
     }
 
-    private Optional<ByteString> get(Key key, View view) {
+    private Optional<ByteString> get(Key key, ClientView view) {
         long started = nanos.getAsLong();
         Cached known = cache.get(key, Cached.class);
         if (known != null && known.isFor(view, started)) {
@@ -102,18 +102,18 @@ final class EurekaLists {
         return created;
     }
 
-    private static Body text(Key key, View view) {
+    private static Body text(Key key, ClientView view) {
         List<ServiceEntry> services = view.services(key.namespace());
         AccessControl access = view.state().access();
         EurekaFormat form = key.form();
-        Iterable<String> applications = Texts.each(
+        Iterable<String> applications = LazyTexts.each(
                 services,
-                service -> Texts.enclosed(
+                service -> LazyTexts.enclosed(
                         service.name().equals(services.get(0).name()) ? "" : form.separator(),
                         form.listEntry(service, access),
                         ""));
         return Body.streamed(
-                Texts.enclosed(
+                LazyTexts.enclosed(
                         form.listStart(version(services, view), hashCode(services)), applications, form.listEnd()),
                 (long) Body.REFERENCE_BYTES * services.size());
     }
@@ -140,7 +140,7 @@ final class EurekaLists {
      * code equal those of the previous one. The revision is not used as the version, because it would miss changes of the access rules,
      * and can repeat after a restore.
      */
-    private static int version(List<ServiceEntry> services, View view) {
+    private static int version(List<ServiceEntry> services, ClientView view) {
         long sum = view.state().access().isOpen() ? 0 : 1;
         for (ServiceEntry service : services) {
             for (InstanceRecord instance : service.unordered()) {

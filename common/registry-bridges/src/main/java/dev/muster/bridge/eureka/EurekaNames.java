@@ -31,7 +31,7 @@ final class EurekaNames {
     }
 
     /** Returns the host name, or the IP address if only that is valid. An IPv6 address loses its brackets. */
-    static String host(PostedFields posted) {
+    static String host(EurekaJsonReader posted) {
         List<String> hosts = Stream.of("hostName", "ipAddr")
                 .flatMap(field -> posted.text(field).stream())
                 .map(host -> host.replaceFirst("^\\[(.*)]$", "$1"))

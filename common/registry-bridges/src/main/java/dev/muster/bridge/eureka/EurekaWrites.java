@@ -3,7 +3,7 @@ package dev.muster.bridge.eureka;
 
 import com.google.gson.JsonObject;
 import dev.muster.bridge.BridgeCaller;
-import dev.muster.bridge.Instances;
+import dev.muster.bridge.BridgeInstances;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceRecord;
@@ -52,7 +52,7 @@ final class EurekaWrites {
      * that an operator has set are kept.
      */
     CompletableFuture<RegisterResponse> register(ServiceName service, JsonObject body) {
-        PostedFields posted = new PostedFields(body);
+        EurekaJsonReader posted = new EurekaJsonReader(body);
         InstanceName name = new InstanceName(service, EurekaInstance.id(posted));
         authorize(name);
         GrantLeaseRequest lease = GrantLeaseRequest.newBuilder()
@@ -71,7 +71,7 @@ final class EurekaWrites {
                                         granted.getLease()))));
     }
 
-    private CompletableFuture<RegisterResponse> replace(Registered before, PostedFields posted, long lease) {
+    private CompletableFuture<RegisterResponse> replace(Registered before, EurekaJsonReader posted, long lease) {
         int weight = before.instance().getWeight();
         long changed = EurekaFields.of(posted).lastDirty();
         // Detect a stale request: one that the client has given up can arrive after the next one.
@@ -201,7 +201,8 @@ final class EurekaWrites {
             }
             return caller.call(
                     RegistryGrpc.getUpdateMethod(),
-                    Instances.update(known.record(), changed.statusAfterChange().toStatus())
+                    BridgeInstances.update(
+                                    known.record(), changed.statusAfterChange().toStatus())
                             .setMetadata(Metadata.newBuilder()
                                     .putAllEntries(known.instance().getMetadataMap())
                                     .putEntries(EurekaEntry.METADATA_NAME, changed.toMetadata()))

@@ -67,7 +67,7 @@ public final class DiscoveryService extends AggregatedDiscoveryServiceImplBase i
     // The following fields are confined to that thread.
     private final Set<DiscoveryStream> streams = new LinkedHashSet<>();
     private final Map<DiscoveryStream, MemoryBudget.Share> shares = new HashMap<>();
-    private final Resources resources;
+    private final AssignmentCache resources;
     private int names;
 
     private boolean closed;
@@ -81,13 +81,13 @@ public final class DiscoveryService extends AggregatedDiscoveryServiceImplBase i
      */
     public DiscoveryService(
             Supplier<BridgeCaller> callers, Function<Throwable, Throwable> errors, MemoryBudget budget) {
-        this(callers, errors, new Resources(LOG::warn), budget);
+        this(callers, errors, new AssignmentCache(LOG::warn), budget);
     }
 
     DiscoveryService(
             Supplier<BridgeCaller> callers,
             Function<Throwable, Throwable> errors,
-            Resources resources,
+            AssignmentCache resources,
             MemoryBudget budget) {
         this.callers = callers;
         this.errors = errors;
@@ -202,7 +202,8 @@ public final class DiscoveryService extends AggregatedDiscoveryServiceImplBase i
             stream.update();
         }
         if (resources.size() > 2 * names) {
-            // Drop the cached resources that no client subscribes to any more. A round would do that only after a change of the state.
+            // Drop the cached resources that no client subscribes to any more. A round would do that only after a
+            // change of the state.
             updateAll();
         }
         stream.takeNext();

@@ -5,7 +5,7 @@ import com.google.common.base.Utf8;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import dev.muster.bridge.BridgeCaller;
-import dev.muster.bridge.View;
+import dev.muster.bridge.ClientView;
 import dev.muster.bridge.xds.v3.DiscoveryRequest;
 import dev.muster.bridge.xds.v3.DiscoveryResponse;
 import dev.muster.core.Limits;
@@ -32,14 +32,15 @@ final class DiscoveryStream {
 
     private final BridgeCaller caller;
     private final ServerCallStreamObserver<DiscoveryResponse> client;
-    private final Resources resources;
+    private final AssignmentCache resources;
     private final Map<ResourceType, ResourceSubscription> subscriptions = new EnumMap<>(ResourceType.class);
     private String namespace = "";
     private ClientKind kind = ClientKind.GRPC;
     private long responses;
     private boolean hasRejected;
 
-    DiscoveryStream(BridgeCaller caller, ServerCallStreamObserver<DiscoveryResponse> client, Resources resources) {
+    DiscoveryStream(
+            BridgeCaller caller, ServerCallStreamObserver<DiscoveryResponse> client, AssignmentCache resources) {
         this.caller = caller;
         this.client = client;
         this.resources = resources;
@@ -88,7 +89,8 @@ final class DiscoveryStream {
         if (type == null) {
             return false;
         }
-        request.getResourceNamesList().forEach(name -> checkLength("resource_names", name, Resources.MAX_NAME_BYTES));
+        request.getResourceNamesList()
+                .forEach(name -> checkLength("resource_names", name, AssignmentCache.MAX_NAME_BYTES));
         checkNotOlder(request.getVersionInfo());
         ResourceSubscription subscription = subscriptions.computeIfAbsent(type, ResourceSubscription::new);
         if (!subscription.follow(request, kind)) {
@@ -138,7 +140,7 @@ final class DiscoveryStream {
         return text.substring(0, Math.min(text.length(), MAX_LOGGED_CHARS)).replaceAll("[^ -~]", "?");
     }
 
-    private void update(View view) {
+    private void update(ClientView view) {
         boolean hasSent = true;
         while (hasSent) {
             hasSent = false;
@@ -148,7 +150,7 @@ final class DiscoveryStream {
         }
     }
 
-    private boolean respond(ResourceType type, ResourceSubscription subscription, View view) {
+    private boolean respond(ResourceType type, ResourceSubscription subscription, ClientView view) {
         List<ByteString> next = subscription.next(name -> resources.endpoints(namespace, name, kind, view));
         if (next == null) {
             return false;

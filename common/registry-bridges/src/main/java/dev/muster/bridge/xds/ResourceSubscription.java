@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class ResourceSubscription {
     /** The size at which a response with assignments is split. Clients accept messages of 4 MB. */
     private static final int MAX_RESPONSE_BYTES = 1024 * 1024;
-    /** Estimated heap bytes per name, here and in {@link Resources}, without its characters. */
+    /** Estimated heap bytes per name, here and in {@link AssignmentCache}, without its characters. */
     private static final int NAME_BYTES = 400;
-    /** How many times the characters of a name are counted: {@link Resources} can keep two further names for each subscribed one. */
+    /** How many times the characters of a name are counted: {@link AssignmentCache} can keep two further names for each subscribed one. */
     private static final int COPIES_OF_NAME = 3;
     /** The marker for a resource that the client has not received yet. It differs from all encoded endpoints. */
     private static final ByteString NOTHING = ByteString.copyFromUtf8("nothing");
@@ -106,7 +106,7 @@ final class ResourceSubscription {
     /**
      * Returns the resources of the next response, and counts them as received; null if the client needs none.
      *
-     * @param endpoints returns the current {@link Assignment#endpoints} for a name
+     * @param endpoints returns the current {@link AssignmentEncoder#endpoints} for a name
      */
     @Nullable
     List<ByteString> next(Function<String, ByteString> endpoints) {
@@ -140,7 +140,7 @@ final class ResourceSubscription {
         for (Map.Entry<String, ByteString> entry : received.entrySet()) {
             ByteString current = endpoints.apply(entry.getKey());
             if (!current.equals(entry.getValue())) {
-                ByteString resource = Assignment.named(entry.getKey(), current);
+                ByteString resource = AssignmentEncoder.named(entry.getKey(), current);
                 if (!changed.isEmpty() && responseBytes + resource.size() > MAX_RESPONSE_BYTES) {
                     break;
                 }

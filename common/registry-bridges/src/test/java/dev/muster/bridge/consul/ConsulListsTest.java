@@ -3,11 +3,11 @@ package dev.muster.bridge.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.muster.bridge.View;
+import dev.muster.bridge.ClientView;
 import dev.muster.core.Limits;
 import dev.muster.core.RegistryState;
 import dev.muster.core.apply.Registry;
-import dev.muster.core.catalog.Registrations;
+import dev.muster.core.catalog.RegistrationEncoder;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Genesis;
 import dev.muster.internal.v1.Stamp;
@@ -38,7 +38,7 @@ final class ConsulListsTest {
     }
 
     private static long index(RegistryState state, String service) {
-        return ConsulLists.HEALTH.index(new View(state, ""), QUERY, service, new AccessRevision().of(state));
+        return ConsulLists.HEALTH.index(new ClientView(state, ""), QUERY, service, new AccessRevision().of(state));
     }
 
     private static RegistryState begin(RegistryState state, String clusterId, long timeMillis) {
@@ -64,7 +64,7 @@ final class ConsulListsTest {
                         .setPort(80));
         Command command = Command.newBuilder()
                 .setStamp(Stamp.newBuilder().setTerm(1))
-                .setRegister(Registrations.of(
+                .setRegister(RegistrationEncoder.of(
                         RegisterRequest.newBuilder().setInstance(instance).build()))
                 .build();
         RegistryState registered = Registry.apply(state, command).state();

@@ -48,7 +48,7 @@ final class DnsClient {
                 .putShort((short) 1)
                 .putInt(0)
                 .putShort((short) (payload > 0 ? 1 : 0));
-        out.put(Names.encode(name).toByteArray()).putShort((short) type).putShort((short) 1);
+        out.put(DnsNames.encode(name).toByteArray()).putShort((short) type).putShort((short) 1);
         if (payload > 0) {
             out.put((byte) 0)
                     .putShort((short) RecordType.OPT)

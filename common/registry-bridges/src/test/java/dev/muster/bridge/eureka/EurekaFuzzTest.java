@@ -67,7 +67,7 @@ final class EurekaFuzzTest implements FuzzTarget {
     }
 
     private static Instance instance(JsonObject body) {
-        PostedFields posted = new PostedFields(body);
+        EurekaJsonReader posted = new EurekaJsonReader(body);
         InstanceName name = new InstanceName(ServiceName.of("", "orders"), EurekaInstance.id(posted));
         Validation.ttlMillis(EurekaLease.of(posted).ttlMillis());
         return EurekaInstance.read(name, posted, EurekaStatus.UNKNOWN);

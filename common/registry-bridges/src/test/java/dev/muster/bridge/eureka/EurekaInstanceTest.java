@@ -110,7 +110,7 @@ final class EurekaInstanceTest {
     }
 
     private static Instance registered(JsonObject body) {
-        PostedFields posted = new PostedFields(body);
+        EurekaJsonReader posted = new EurekaJsonReader(body);
         InstanceName name = new InstanceName(ServiceName.of("default", "orders"), EurekaInstance.id(posted));
         Instance instance = EurekaInstance.read(name, posted, EurekaStatus.UNKNOWN);
         Validation.forFeatureLevel(Limits.FEATURE_LEVEL)

@@ -13,8 +13,8 @@ final class EurekaLeaseTest {
     void ttlOutlastsTheAnnouncedHeartbeats(int duration, String interval, int ttlSeconds) {
         String posted = "{leaseInfo: {durationInSecs: " + duration + ", renewalIntervalInSecs: " + interval + "}}";
 
-        EurekaLease lease =
-                EurekaLease.of(new PostedFields(JsonParser.parseString(posted).getAsJsonObject()));
+        EurekaLease lease = EurekaLease.of(
+                new EurekaJsonReader(JsonParser.parseString(posted).getAsJsonObject()));
 
         assertThat(lease.ttlMillis()).isEqualTo(ttlSeconds * 1_000);
     }

@@ -3,8 +3,8 @@ package dev.muster.bridge.eureka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.bridge.ClientView;
 import dev.muster.bridge.States;
-import dev.muster.bridge.View;
 import dev.muster.memory.BoundedCache;
 import dev.muster.v1.Instance;
 import java.util.List;
@@ -27,7 +27,7 @@ final class EurekaListsTest {
     private static String versionAndHashCode(EurekaFormat form, String id, int port) {
         Instance instance = States.instance("orders", id, "10.0.0.5", port).build();
         String list = new EurekaLists(() -> 0, new BoundedCache(() -> 32 << 20))
-                .get(new View(States.of(List.of(instance)), ""), "default", form, false)
+                .get(new ClientView(States.of(List.of(instance)), ""), "default", form, false)
                 .join()
                 .body()
                 .collect(Long.MAX_VALUE)

@@ -25,7 +25,7 @@ final class EurekaWritesTest {
     void heartbeatFindsAnInstanceThatTheNodeHasNotAppliedYet() {
         String json = "{'instanceId':'o1','hostName':'10.0.0.5','status':'UP','port':{'$':80,'@enabled':true}}";
         Instance instance = EurekaInstance.read(
-                NAME, new PostedFields(JsonParser.parseString(json).getAsJsonObject()), EurekaStatus.UNKNOWN);
+                NAME, new EurekaJsonReader(JsonParser.parseString(json).getAsJsonObject()), EurekaStatus.UNKNOWN);
         node.leader = States.of(List.of(instance.toBuilder().setLease(7).build()));
 
         writes.renew(NAME, 0).join();

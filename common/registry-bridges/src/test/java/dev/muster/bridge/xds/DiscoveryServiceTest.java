@@ -51,7 +51,7 @@ final class DiscoveryServiceTest {
     private volatile QuorumContact contact = QuorumContact.CURRENT;
     private final BridgeCaller caller = States.reader(() -> state.get(), () -> onRequest.run(), () -> contact);
     private final List<String> warnings = new CopyOnWriteArrayList<>();
-    private final Resources resources = new Resources(warnings::add);
+    private final AssignmentCache resources = new AssignmentCache(warnings::add);
     private final DiscoveryService service = new DiscoveryService(
             () -> caller,
             failure -> failure instanceof Rejection rejected ? ErrorStatus.of(rejected.error()) : failure,
@@ -567,9 +567,9 @@ final class DiscoveryServiceTest {
                         .setWeight(5)
                         .build()));
 
-        ClusterLoadAssignment assignment = DiscoveryClient.assignment(Assignment.named(
+        ClusterLoadAssignment assignment = DiscoveryClient.assignment(AssignmentEncoder.named(
                 "Orders",
-                Assignment.endpoints(
+                AssignmentEncoder.endpoints(
                         registered.catalog().service(ServiceName.of("", "orders")), ClientKind.ENVOY, host -> {})));
 
         assertThat(assignment.getClusterName()).isEqualTo("Orders");

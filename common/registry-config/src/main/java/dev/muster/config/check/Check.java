@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.config.check;
 
-import dev.muster.config.Values;
+import dev.muster.config.ValueParsers;
 import dev.muster.reserved.ReservedNames;
 import java.time.Duration;
 import java.util.Collection;
@@ -78,7 +78,7 @@ public record Check(
             "timeout", "2s",
             "failures", FailureThreshold.DEFAULT.toString(),
             "passes", "2",
-            "group", Checkers.DEFAULT_GROUP);
+            "group", CheckerNames.DEFAULT_GROUP);
 
     /** What a probe does. */
     public enum Kind {
@@ -122,8 +122,8 @@ public record Check(
     public static String groupOf(String json) {
         return FlatJson.read(json)
                 .map(fields -> fields.get("group"))
-                .filter(Checkers::isGroup)
-                .orElse(Checkers.DEFAULT_GROUP);
+                .filter(CheckerNames::isGroup)
+                .orElse(CheckerNames.DEFAULT_GROUP);
     }
 
     /**
@@ -157,12 +157,12 @@ public record Check(
         fields.put("service", service);
         fields.put("server-name", serverName);
         fields.put("verify", String.valueOf(verify));
-        fields.put("every", Values.text(every));
-        fields.put("timeout", Values.text(timeout));
+        fields.put("every", ValueParsers.text(every));
+        fields.put("timeout", ValueParsers.text(timeout));
         fields.put("failures", threshold().toString());
         fields.put("passes", String.valueOf(passes));
         fields.put("group", group);
-        removeAfter.ifPresent(time -> fields.put("remove-after", Values.text(time)));
+        removeAfter.ifPresent(time -> fields.put("remove-after", ValueParsers.text(time)));
         DEFAULTS.forEach(fields::remove);
         return fields;
     }

@@ -2,7 +2,7 @@
 package dev.muster.config.check;
 
 import dev.muster.config.Spelling;
-import dev.muster.config.Values;
+import dev.muster.config.ValueParsers;
 import dev.muster.config.check.Check.Kind;
 import java.util.List;
 import java.util.Map;
@@ -47,16 +47,16 @@ final class CheckReader {
                 text("path", PATH, "'/' and up to 511 visible ASCII characters; write others as %XX"),
                 text("service", SERVICE, "up to 127 ASCII characters"),
                 text("server-name", SERVER_NAME, "a host name such as api.example.com, without a port; not an address"),
-                get("verify", Values::bool),
-                get("every", Values.duration(Check.MIN_EVERY, Check.MAX_EVERY)),
-                get("timeout", Values.duration(Check.MIN_TIMEOUT, Check.MAX_TIMEOUT)),
+                get("verify", ValueParsers::bool),
+                get("every", ValueParsers.duration(Check.MIN_EVERY, Check.MAX_EVERY)),
+                get("timeout", ValueParsers.duration(Check.MIN_TIMEOUT, Check.MAX_TIMEOUT)),
                 threshold.failures(),
                 threshold.window(),
-                get("passes", Values.number(1, Check.MAX_PROBES)),
-                text("group", Checkers.GROUP, Checkers.GROUP_RULE),
+                get("passes", ValueParsers.number(1, Check.MAX_PROBES)),
+                text("group", CheckerNames.GROUP, CheckerNames.GROUP_RULE),
                 Optional.of("remove-after")
                         .filter(fields::containsKey)
-                        .map(key -> get(key, Values.duration(Check.MIN_EVERY, Check.MAX_REMOVE_AFTER))));
+                        .map(key -> get(key, ValueParsers.duration(Check.MIN_EVERY, Check.MAX_REMOVE_AFTER))));
     }
 
     private Kind kind() {

@@ -29,16 +29,16 @@ public final class Section {
     private final String path;
     private final int line;
     private final UnaryOperator<String> variables;
-    private final Problems problems;
+    private final ProblemCollector problems;
     private final Map<String, Node> values = new LinkedHashMap<>();
     private final TreeSet<String> readKeys = new TreeSet<>();
 
     /** Reads the top of a document. {@code variables} replaces the variables in each value. */
-    public Section(MappingNode node, UnaryOperator<String> variables, Problems problems) {
+    public Section(MappingNode node, UnaryOperator<String> variables, ProblemCollector problems) {
         this("", node, variables, problems);
     }
 
-    private Section(String path, MappingNode node, UnaryOperator<String> variables, Problems problems) {
+    private Section(String path, MappingNode node, UnaryOperator<String> variables, ProblemCollector problems) {
         this.path = path;
         this.variables = variables;
         this.line = line(node);

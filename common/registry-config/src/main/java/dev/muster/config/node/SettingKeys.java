@@ -2,7 +2,7 @@
 package dev.muster.config.node;
 
 import dev.muster.config.HostPort;
-import dev.muster.config.Values;
+import dev.muster.config.ValueParsers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -44,12 +44,12 @@ public final class SettingKeys {
             "insecure",
             "allow connections from other hosts without TLS, in a network that you trust",
             "false",
-            Values::bool);
+            ValueParsers::bool);
     public static final SettingKey<TlsMode> TLS_MODE = SettingKey.withDefault(
             "tls.mode",
             "which connections are encrypted: off, allow, prefer or require",
             "off",
-            Values.oneOf(TlsMode.class));
+            ValueParsers.oneOf(TlsMode.class));
     public static final SettingKey<Path> TLS_CA = SettingKey.of(
             "tls.ca",
             "PEM file with all trusted certificate authorities",
@@ -63,7 +63,7 @@ public final class SettingKeys {
             "tls.engine",
             "the implementation of TLS for clients: auto, native or jdk",
             "auto",
-            Values.oneOf(TlsEngine.class));
+            ValueParsers.oneOf(TlsEngine.class));
     public static final SettingKey<Boolean> HTTP =
             SettingKey.withDefault("http", "the HTTP port, on or off", "on", SettingParsers::onOrOff);
     public static final SettingKey<List<String>> HTTP_HOSTS = SettingKey.of(
@@ -116,79 +116,79 @@ public final class SettingKeys {
             "limit.requests",
             "maximum number of calls and writes per second of one caller",
             "100000",
-            Values.number(10, 1_000_000));
+            ValueParsers.number(10, 1_000_000));
     public static final SettingKey<Preset> PRESET = SettingKey.withDefault(
             "preset",
             "the network between the nodes: local, lan or wan",
             Preset.LAN.toString(),
-            Values.oneOf(Preset.class));
+            ValueParsers.oneOf(Preset.class));
     public static final SettingKey<Duration> ELECTION_TIMEOUT = SettingKey.of(
             "election.timeout",
             "a follower without contact to a leader starts an election after this time, or up to twice as long",
             "500ms",
-            Values.duration(Duration.ofMillis(100), Duration.ofSeconds(30)));
+            ValueParsers.duration(Duration.ofMillis(100), Duration.ofSeconds(30)));
     public static final SettingKey<Integer> SNAPSHOT_ENTRIES = SettingKey.withDefault(
             "snapshot.entries",
             "write a snapshot after this many log entries",
             "20000",
-            Values.number(100, 100_000_000));
+            ValueParsers.number(100, 100_000_000));
     public static final SettingKey<Long> SNAPSHOT_BYTES = SettingKey.withDefault(
             "snapshot.bytes",
             "write a snapshot after this many bytes of log",
             "64MiB",
-            Values.size(64L << 10, 1L << 40));
+            ValueParsers.size(64L << 10, 1L << 40));
     public static final SettingKey<Duration> SNAPSHOT_INTERVAL = SettingKey.withDefault(
             "snapshot.interval",
             "write a snapshot after this time, if anything changed",
             "10m",
-            Values.duration(Duration.ofSeconds(1), Duration.ofDays(1)));
+            ValueParsers.duration(Duration.ofSeconds(1), Duration.ofDays(1)));
     public static final SettingKey<Long> LOG_KEEP_BYTES = SettingKey.withDefault(
             "log.keep-bytes",
             "size of the log before the older snapshot that is kept for members with a short outage",
             "64MiB",
-            Values.size(0, 1L << 40));
+            ValueParsers.size(0, 1L << 40));
     public static final SettingKey<Long> LOG_SEGMENT = SettingKey.withDefault(
-            "log.segment", "maximum size of a log file", "4MiB", Values.size(64L << 10, 1L << 30));
+            "log.segment", "maximum size of a log file", "4MiB", ValueParsers.size(64L << 10, 1L << 30));
     public static final SettingKey<Long> DISK_RESERVE = SettingKey.withDefault(
             "disk.reserve",
             "free space on the disk of the data directory below which the node rejects writes",
             "256MiB",
-            Values.size(1L << 20, 1L << 40));
+            ValueParsers.size(1L << 20, 1L << 40));
     public static final SettingKey<Duration> EVENTS_KEEP_AGE = SettingKey.withDefault(
             "events.keep-age",
             "events older than this are deleted",
             "720h",
-            Values.duration(Duration.ofMinutes(1), Duration.ofDays(3_650)));
+            ValueParsers.duration(Duration.ofMinutes(1), Duration.ofDays(3_650)));
     public static final SettingKey<Integer> EVENTS_KEEP_COUNT = SettingKey.withDefault(
             "events.keep-count",
             "maximum number of events in files; the oldest are deleted first",
             "1000000",
-            Values.number(1_000, 100_000_000));
+            ValueParsers.number(1_000, 100_000_000));
     public static final SettingKey<Long> EVENTS_KEEP_BYTES = SettingKey.withDefault(
             "events.keep-bytes",
             "maximum size of all event files; the oldest events are deleted first",
             "512MiB",
-            Values.size(1L << 20, 1L << 40));
+            ValueParsers.size(1L << 20, 1L << 40));
     public static final SettingKey<Integer> EXPIRY_BUDGET_PERCENT = SettingKey.withDefault(
             "expiry.budget-percent",
             "percentage of the instances of a service that may expire in one window; 100: no limit",
             "50",
-            Values.number(1, 100));
+            ValueParsers.number(1, 100));
     public static final SettingKey<Integer> EXPIRY_MIN_INSTANCES = SettingKey.withDefault(
             "expiry.min-instances",
             "services with fewer leased instances have no expiry budget",
             "4",
-            Values.number(1, 1_000_000));
+            ValueParsers.number(1, 1_000_000));
     public static final SettingKey<Duration> EXPIRY_WINDOW = SettingKey.withDefault(
             "expiry.window",
             "length of a window of the expiry budget",
             "30s",
-            Values.duration(Duration.ofSeconds(1), Duration.ofHours(24)));
+            ValueParsers.duration(Duration.ofSeconds(1), Duration.ofHours(24)));
     public static final SettingKey<Duration> EXPIRY_HOLD = SettingKey.withDefault(
             "expiry.hold",
             "time for which an instance above the budget stays listed",
             "1m",
-            Values.duration(Duration.ofSeconds(1), Duration.ofHours(24)));
+            ValueParsers.duration(Duration.ofSeconds(1), Duration.ofHours(24)));
     public static final SettingKey<Boolean> CRASH_DETECTION = SettingKey.withDefault(
             "crash.detection",
             "hide the instances of a client that closes its connection and does not return, on or off",
@@ -198,13 +198,13 @@ public final class SettingKeys {
     public static final SettingKey<Duration> CRASH_GRACE = SettingKey.withDefault(
             "crash.grace",
             "time in which such a client has to return",
-            Values.text(DEFAULT_CRASH_GRACE),
-            Values.duration(Duration.ofMillis(100), Duration.ofMinutes(1)));
+            ValueParsers.text(DEFAULT_CRASH_GRACE),
+            ValueParsers.duration(Duration.ofMillis(100), Duration.ofMinutes(1)));
     public static final SettingKey<Duration> RESTORE_LOCK_PAUSE = SettingKey.withDefault(
             "restore.lock-pause",
             "time after a restore in which no lock is granted; at least the longest ttl of a lock",
             "15s",
-            Values.duration(Duration.ofSeconds(3), Duration.ofHours(1)));
+            ValueParsers.duration(Duration.ofSeconds(3), Duration.ofHours(1)));
 
     public static final List<SettingKey<?>> ALL = List.of(
             NODE,

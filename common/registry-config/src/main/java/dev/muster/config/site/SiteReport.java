@@ -85,7 +85,7 @@ public record SiteReport(
         return metadata;
     }
 
-    /** Returns the state of the site. {@code isAttended} says whether {@link Mirrors#LOCK} is held. */
+    /** Returns the state of the site. {@code isAttended} says whether {@link MirrorNames#LOCK} is held. */
     public SiteState state(boolean isAttended) {
         if (!isAttended) {
             return SiteState.UNATTENDED;

@@ -93,7 +93,8 @@ final class CheckTest {
         String patterns =
                 ServicePatterns.parse(List.of("DB-*", "shop/*"), "default").toString();
 
-        assertThat(Checkers.services(Map.of(Checkers.SERVICES, patterns)).matches(namespace, service))
+        assertThat(CheckerNames.services(Map.of(CheckerNames.SERVICES, patterns))
+                        .matches(namespace, service))
                 .isEqualTo(matches);
     }
 }

@@ -6,7 +6,7 @@ import com.google.gson.JsonObject;
 /** What the keeper returns for a request that it accepts. {@link Request#readAnswer} reads it. Immutable. */
 public sealed interface Answer
         permits UnitList,
-                Outcome,
+                ControlAnswer,
                 LogFile,
                 IncidentList,
                 RolloutAnswer,

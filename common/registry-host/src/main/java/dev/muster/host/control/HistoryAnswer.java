@@ -2,4 +2,4 @@
 package dev.muster.host.control;
 
 /** The answer to {@link Request.History}. */
-public sealed interface HistoryAnswer extends Answer permits Busy, ReleaseList {}
+public sealed interface HistoryAnswer extends Answer permits BusyAnswer, ReleaseList {}

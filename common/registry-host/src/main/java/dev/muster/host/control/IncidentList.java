@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param bundle only for {@link Request.Incident}: the directory of the bundle, or an empty text if there is none
  */
 public record IncidentList(List<Entry> incidents, Optional<String> bundle) implements Answer {
-    static IncidentList read(AnswerFields in) {
+    static IncidentList read(AnswerFieldReader in) {
         return new IncidentList(
                 in.require(Field.INCIDENTS).array(Field.INCIDENTS, Entry::read), in.optionalText(Field.BUNDLE));
     }
@@ -48,7 +48,7 @@ public record IncidentList(List<Entry> incidents, Optional<String> bundle) imple
             Optional<String> instance,
             String text,
             Optional<Map<String, String>> fields) {
-        static Entry read(AnswerFields in) {
+        static Entry read(AnswerFieldReader in) {
             return new Entry(
                     in.number(Field.NUMBER),
                     in.text(Field.ID),

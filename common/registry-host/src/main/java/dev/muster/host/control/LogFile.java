@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param hidden the secret values that the client must not print; the log of a failed deployment has none
  */
 public record LogFile(Optional<String> remark, Optional<String> file, Optional<List<String>> hidden) implements Answer {
-    static LogFile read(AnswerFields in) {
+    static LogFile read(AnswerFieldReader in) {
         return new LogFile(
                 in.optionalText(Field.REMARK),
                 in.optionalText(Field.FILE),

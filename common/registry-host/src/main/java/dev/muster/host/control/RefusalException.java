@@ -56,8 +56,8 @@ public final class RefusalException extends RuntimeException {
     }
 
     /** Returns the fields of an answer, or throws the refusal that it carries. */
-    static AnswerFields accepted(JsonObject answer) {
-        AnswerFields in = new AnswerFields(answer);
+    static AnswerFieldReader accepted(JsonObject answer) {
+        AnswerFieldReader in = new AnswerFieldReader(answer);
         if (in.has(Field.PROBLEM) || in.has(Field.COPIES)) {
             throw new RefusalException(in.text(Field.PROBLEM), in.texts(Field.COPIES));
         }

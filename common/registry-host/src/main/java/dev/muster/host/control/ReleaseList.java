@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param previous the release to which a rollback would return
  */
 public record ReleaseList(List<Entry> releases, Optional<String> previous) implements HistoryAnswer {
-    static ReleaseList read(AnswerFields in) {
+    static ReleaseList read(AnswerFieldReader in) {
         return new ReleaseList(
                 in.require(Field.RELEASES).array(Field.RELEASES, Entry::read), in.optionalText(Field.PREVIOUS));
     }
@@ -41,7 +41,7 @@ public record ReleaseList(List<Entry> releases, Optional<String> previous) imple
             String version,
             String cause,
             Attribution attribution) {
-        static Entry read(AnswerFields in) {
+        static Entry read(AnswerFieldReader in) {
             return new Entry(
                     in.text(Field.RELEASE),
                     in.text(Field.STATE),

@@ -16,7 +16,7 @@ public sealed interface Request<A extends Answer> {
      * @throws RefusalException if the line is no valid request
      */
     static Request<?> parse(String line) {
-        RequestFields in = new RequestFields(line);
+        RequestFieldReader in = new RequestFieldReader(line);
         return switch (Verb.of(in.text(Field.DO))) {
             case PS -> Ps.read(in);
             case START -> Control.read(Action.START, in);
@@ -101,7 +101,7 @@ public sealed interface Request<A extends Answer> {
             return new RolloutOptions(dryRun, force, attribution.withLabel(label));
         }
 
-        static RolloutOptions read(RequestFields in) {
+        static RolloutOptions read(RequestFieldReader in) {
             return new RolloutOptions(
                     in.flag(Field.DRY_RUN),
                     in.flag(Field.FORCE),
@@ -129,7 +129,7 @@ public sealed interface Request<A extends Answer> {
         public static final Ps WITH_EXPOSURE = new Ps(true, false);
         public static final Ps WITH_MAINTENANCE = new Ps(false, true);
 
-        static Ps read(RequestFields in) {
+        static Ps read(RequestFieldReader in) {
             return new Ps(in.flag(Field.EXPOSURE), in.flag(Field.MAINTENANCE));
         }
 
@@ -155,7 +155,7 @@ public sealed interface Request<A extends Answer> {
     }
 
     /** Changes the state of a unit. */
-    record Control(Action action, String unit, boolean exact) implements ForUnit<Outcome> {
+    record Control(Action action, String unit, boolean exact) implements ForUnit<ControlAnswer> {
         public Control(Action action, String unit) {
             this(action, unit, false);
         }
@@ -165,7 +165,7 @@ public sealed interface Request<A extends Answer> {
             return new Control(action, copy, true);
         }
 
-        static Control read(Action action, RequestFields in) {
+        static Control read(Action action, RequestFieldReader in) {
             return new Control(action, in.text(Field.UNIT), in.flag(Field.EXACT));
         }
 
@@ -179,18 +179,18 @@ public sealed interface Request<A extends Answer> {
         }
 
         @Override
-        public Outcome readAnswer(JsonObject json) {
-            return Outcome.read(RefusalException.accepted(json));
+        public ControlAnswer readAnswer(JsonObject json) {
+            return ControlAnswer.read(RefusalException.accepted(json));
         }
 
         @Override
-        public Outcome passTo(RequestHandler handler) {
+        public ControlAnswer passTo(RequestHandler handler) {
             return handler.control(this);
         }
     }
 
     /** Suspends the supervision of a unit for some milliseconds. */
-    record Pause(String unit, long millis, boolean exact) implements ForUnit<Outcome> {
+    record Pause(String unit, long millis, boolean exact) implements ForUnit<ControlAnswer> {
         public Pause(String unit, long millis) {
             this(unit, millis, false);
         }
@@ -200,7 +200,7 @@ public sealed interface Request<A extends Answer> {
             return new Pause(copy, millis, true);
         }
 
-        static Pause read(RequestFields in) {
+        static Pause read(RequestFieldReader in) {
             return new Pause(in.text(Field.UNIT), in.number(Field.MILLIS, 0), in.flag(Field.EXACT));
         }
 
@@ -215,12 +215,12 @@ public sealed interface Request<A extends Answer> {
         }
 
         @Override
-        public Outcome readAnswer(JsonObject json) {
-            return Outcome.read(RefusalException.accepted(json));
+        public ControlAnswer readAnswer(JsonObject json) {
+            return ControlAnswer.read(RefusalException.accepted(json));
         }
 
         @Override
-        public Outcome passTo(RequestHandler handler) {
+        public ControlAnswer passTo(RequestHandler handler) {
             return handler.pause(this);
         }
     }
@@ -240,7 +240,7 @@ public sealed interface Request<A extends Answer> {
             return new Log(copy, failed, true);
         }
 
-        static Log read(boolean failed, RequestFields in) {
+        static Log read(boolean failed, RequestFieldReader in) {
             return new Log(in.text(Field.UNIT), failed, in.flag(Field.EXACT));
         }
 
@@ -268,7 +268,7 @@ public sealed interface Request<A extends Answer> {
     record Incidents(Optional<String> unit, long limit) implements Request<IncidentList> {
         private static final int DEFAULT_LIMIT = 20;
 
-        static Incidents read(RequestFields in) {
+        static Incidents read(RequestFieldReader in) {
             return new Incidents(in.optionalText(Field.UNIT), in.number(Field.LIMIT, DEFAULT_LIMIT));
         }
 
@@ -295,7 +295,7 @@ public sealed interface Request<A extends Answer> {
     /** Asks for the incidents with this id, and for their bundle. */
     record Incident(String id) implements Request<IncidentList> {
 
-        static Incident read(RequestFields in) {
+        static Incident read(RequestFieldReader in) {
             return new Incident(in.text(Field.ID));
         }
 
@@ -318,7 +318,7 @@ public sealed interface Request<A extends Answer> {
     /** Reads all manifests again, and deploys what has changed. {@code prune} also removes the units without a manifest. */
     record Apply(boolean prune, RolloutOptions options) implements Request<RolloutAnswer> {
 
-        static Apply read(RequestFields in) {
+        static Apply read(RequestFieldReader in) {
             return new Apply(in.flag(Field.PRUNE), RolloutOptions.read(in));
         }
 
@@ -341,7 +341,7 @@ public sealed interface Request<A extends Answer> {
     /** Replaces the process of a unit, or of each copy of a manifest. */
     record Replace(String unit, RolloutOptions options) implements Request<RolloutAnswer> {
 
-        static Replace read(RequestFields in) {
+        static Replace read(RequestFieldReader in) {
             return new Replace(in.text(Field.UNIT), RolloutOptions.read(in));
         }
 
@@ -361,10 +361,10 @@ public sealed interface Request<A extends Answer> {
         }
     }
 
-    /** Lists the releases of a manifest. With {@code waits}, the answer is {@link Busy} while a rollout runs. */
+    /** Lists the releases of a manifest. With {@code waits}, the answer is {@link BusyAnswer} while a rollout runs. */
     record History(String unit, boolean waits) implements Request<HistoryAnswer> {
 
-        static History read(RequestFields in) {
+        static History read(RequestFieldReader in) {
             return new History(in.text(Field.UNIT), in.flag(Field.WAIT));
         }
 
@@ -379,8 +379,8 @@ public sealed interface Request<A extends Answer> {
 
         @Override
         public HistoryAnswer readAnswer(JsonObject json) {
-            AnswerFields in = RefusalException.accepted(json);
-            return in.has(Field.BUSY) ? Busy.read(in) : ReleaseList.read(in);
+            AnswerFieldReader in = RefusalException.accepted(json);
+            return in.has(Field.BUSY) ? BusyAnswer.read(in) : ReleaseList.read(in);
         }
 
         @Override
@@ -401,7 +401,7 @@ public sealed interface Request<A extends Answer> {
             return new Rollback(unit, Optional.of(release), remove, options);
         }
 
-        static Rollback read(RequestFields in) {
+        static Rollback read(RequestFieldReader in) {
             return new Rollback(
                     in.text(Field.UNIT), in.optionalText(Field.TO), in.flag(Field.REMOVE), RolloutOptions.read(in));
         }
@@ -430,7 +430,7 @@ public sealed interface Request<A extends Answer> {
     /** Asks for the progress of a rollout, without its first {@code from} lines. */
     record Progress(String rollout, long from) implements Request<RolloutProgress> {
 
-        static Progress read(RequestFields in) {
+        static Progress read(RequestFieldReader in) {
             return new Progress(in.text(Field.ROLLOUT), in.number(Field.FROM, 0));
         }
 
@@ -455,7 +455,7 @@ public sealed interface Request<A extends Answer> {
     }
 
     /** Ends the running rollout. */
-    record Cancel() implements Request<Outcome> {
+    record Cancel() implements Request<ControlAnswer> {
 
         @Override
         public JsonObject toJson() {
@@ -463,12 +463,12 @@ public sealed interface Request<A extends Answer> {
         }
 
         @Override
-        public Outcome readAnswer(JsonObject json) {
-            return Outcome.read(RefusalException.accepted(json));
+        public ControlAnswer readAnswer(JsonObject json) {
+            return ControlAnswer.read(RefusalException.accepted(json));
         }
 
         @Override
-        public Outcome passTo(RequestHandler handler) {
+        public ControlAnswer passTo(RequestHandler handler) {
             return handler.cancel(this);
         }
     }

@@ -5,9 +5,9 @@ package dev.muster.host.control;
 public interface RequestHandler {
     UnitList ps(Request.Ps request);
 
-    Outcome control(Request.Control request);
+    ControlAnswer control(Request.Control request);
 
-    Outcome pause(Request.Pause request);
+    ControlAnswer pause(Request.Pause request);
 
     LogFile log(Request.Log request);
 
@@ -25,7 +25,7 @@ public interface RequestHandler {
 
     RolloutProgress progress(Request.Progress request);
 
-    Outcome cancel(Request.Cancel request);
+    ControlAnswer cancel(Request.Cancel request);
 
     ShutdownProgress shutdown(Request.Shutdown request);
 }

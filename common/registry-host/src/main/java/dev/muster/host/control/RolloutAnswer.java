@@ -16,10 +16,10 @@ public record RolloutAnswer(Result result, Optional<String> exposure, Optional<S
         this(result, Optional.empty(), Optional.empty());
     }
 
-    static RolloutAnswer read(AnswerFields in) {
+    static RolloutAnswer read(AnswerFieldReader in) {
         Result result;
         if (in.has(Field.BUSY)) {
-            result = Busy.read(in);
+            result = BusyAnswer.read(in);
         } else if (in.has(Field.INVALID)) {
             result = Invalid.read(in);
         } else {
@@ -45,13 +45,13 @@ public record RolloutAnswer(Result result, Optional<String> exposure, Optional<S
     }
 
     /** What the keeper has done with the request. */
-    public sealed interface Result permits Busy, Invalid, Planned {
+    public sealed interface Result permits BusyAnswer, Invalid, Planned {
         JsonObject toJson();
     }
 
     /** Manifests are invalid, so nothing was changed. Each problem is one line. */
     public record Invalid(List<String> problems) implements Result {
-        static Invalid read(AnswerFields in) {
+        static Invalid read(AnswerFieldReader in) {
             return new Invalid(in.texts(Field.INVALID));
         }
 
@@ -68,7 +68,7 @@ public record RolloutAnswer(Result result, Optional<String> exposure, Optional<S
      * @param rollout the id for {@link Request.Progress}; empty after a dry run
      */
     public record Planned(List<Change> changes, List<String> remarks, Optional<String> rollout) implements Result {
-        static Planned read(AnswerFields in) {
+        static Planned read(AnswerFieldReader in) {
             return new Planned(
                     in.require(Field.CHANGES).array(Field.CHANGES, Change::read),
                     in.texts(Field.REMARKS),
@@ -93,7 +93,7 @@ public record RolloutAnswer(Result result, Optional<String> exposure, Optional<S
      * @param differences what differs in the manifest, one line each
      */
     public record Change(String unit, String action, String way, List<String> differences) {
-        static Change read(AnswerFields in) {
+        static Change read(AnswerFieldReader in) {
             return new Change(
                     in.text(Field.UNIT), in.text(Field.ACTION), in.text(Field.WAY), in.texts(Field.DIFFERENCES));
         }

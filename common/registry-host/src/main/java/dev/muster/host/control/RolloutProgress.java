@@ -38,7 +38,7 @@ public record RolloutProgress(
         return new RolloutProgress(state, lines, failure, log, logHint, warnings, probing, sentence);
     }
 
-    static RolloutProgress read(AnswerFields in) {
+    static RolloutProgress read(AnswerFieldReader in) {
         return new RolloutProgress(
                 RolloutState.of(in.text(Field.STATE)),
                 in.texts(Field.LINES),

@@ -13,7 +13,7 @@ import java.util.List;
  */
 public record ShutdownProgress(boolean done, List<String> running, List<String> unknown, long longestMillis)
         implements Answer {
-    static ShutdownProgress read(AnswerFields in) {
+    static ShutdownProgress read(AnswerFieldReader in) {
         in.require(Field.DONE).require(Field.LONGEST_MILLIS);
         return new ShutdownProgress(
                 in.flag(Field.DONE).orElseThrow(),

@@ -22,7 +22,7 @@ public record UnitList(List<UnitStatus> units, String registry, Optional<Boolean
         return new UnitList(units, registry, shutDown, warning);
     }
 
-    static UnitList read(AnswerFields in) {
+    static UnitList read(AnswerFieldReader in) {
         return new UnitList(
                 in.require(Field.UNITS).array(Field.UNITS, UnitStatus::read),
                 in.text(Field.REGISTRY),

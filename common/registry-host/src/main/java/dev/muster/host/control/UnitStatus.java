@@ -82,7 +82,7 @@ public record UnitStatus(
         Optional<Maintenance> maintenance,
         Optional<Long> memoryBytes) {
 
-    static UnitStatus read(AnswerFields in) {
+    static UnitStatus read(AnswerFieldReader in) {
         return new UnitStatus(
                 in.text(Field.UNIT),
                 in.optionalText(Field.KIND),
@@ -163,7 +163,7 @@ public record UnitStatus(
      * @param ageMillis the time since the registry last confirmed it; empty if it never has
      */
     public record Route(String route, String service, Optional<Long> ageMillis) {
-        static Route read(AnswerFields in) {
+        static Route read(AnswerFieldReader in) {
             return new Route(in.text(Field.ROUTE), in.text(Field.SERVICE), in.number(Field.AGE_MILLIS));
         }
 
@@ -186,7 +186,7 @@ public record UnitStatus(
         /** The value of {@code origin} for a size that the keeper has increased after a memory error, and that stays in force. */
         public static final String GROWN = "grown";
 
-        static Size read(AnswerFields in) {
+        static Size read(AnswerFieldReader in) {
             return new Size(in.text(Field.OPTION), in.number(Field.BYTES), in.text(Field.ORIGIN));
         }
 
@@ -206,7 +206,7 @@ public record UnitStatus(
      * @param probe why its probe fails; otherwise empty
      */
     public record SecondProcess(String role, Optional<Long> pid, String phase, String probe) {
-        static SecondProcess read(AnswerFields in) {
+        static SecondProcess read(AnswerFieldReader in) {
             return new SecondProcess(
                     in.text(Field.ROLE), in.number(Field.PID), in.text(Field.PHASE), in.text(Field.PROBE));
         }
@@ -223,7 +223,7 @@ public record UnitStatus(
 
     /** The key of an instance in the registry. In JSON, its fields are fields of the unit. */
     public record Instance(String namespace, String service, String id) {
-        static Optional<Instance> read(AnswerFields in) {
+        static Optional<Instance> read(AnswerFieldReader in) {
             return in.has(Field.SERVICE)
                     ? Optional.of(new Instance(in.text(Field.NAMESPACE), in.text(Field.SERVICE), in.text(Field.ID)))
                     : Optional.empty();
@@ -244,7 +244,7 @@ public record UnitStatus(
         UNKNOWN;
 
         /** Parses the field. An unknown value, from a later release, counts as omitted. */
-        static Optional<Maintenance> read(AnswerFields in) {
+        static Optional<Maintenance> read(AnswerFieldReader in) {
             String text = in.text(Field.MAINTENANCE);
             for (Maintenance value : values()) {
                 if (value.text().equals(text)) {

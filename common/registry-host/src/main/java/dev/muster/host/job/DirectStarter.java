@@ -20,7 +20,7 @@ final class DirectStarter implements Starter {
     private @Nullable Process process;
 
     DirectStarter(List<String> command) {
-        CommandText.check(command);
+        ArgumentEncodingCheck.check(command);
         this.command = command;
     }
 

@@ -54,7 +54,7 @@ final class LauncherStarter implements Starter {
 
     static LauncherStarter connect(String variable, List<String> command, int typed) {
         List<String> untyped = command.subList(0, command.size() - typed);
-        CommandText.check(untyped);
+        ArgumentEncodingCheck.check(untyped);
         String[] words = variable.split(" ", -1);
         try {
             BufferedReader reports =

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Prevents privilege escalation through files when the keeper runs as root. {@link dev.muster.host.rights.ResolvedPath} tells who
- * can redirect a path, and {@link dev.muster.host.rights.ForeignFiles} uses such a path safely.
+ * can redirect a path, and {@link dev.muster.host.rights.UntrustedFiles} uses such a path safely.
  *
  * <p>The permissions of manifests, environment files and templates are checked at each read. The owner of a higher directory can
  * only rename the directories of root below it. Only the unit's user can enter a cache directory; the keeper reads nothing in it,

@@ -21,7 +21,7 @@ final class AnswerTest {
 
         assertThat(list.shutDown()).isEmpty();
         assertThat(list.units()).containsExactly(new UnitStatusBuilder("a", "ready", "").build());
-        assertThat(read(new Request.Cancel(), "{'said': 'a'}")).isEqualTo(new Outcome("a"));
+        assertThat(read(new Request.Cancel(), "{'said': 'a'}")).isEqualTo(new ControlAnswer("a"));
         assertThat(read(new Request.Progress("1", 0), "{'state': 'done'}").probing())
                 .isEmpty();
     }

@@ -53,7 +53,7 @@ public final class ApplicationInstance implements Registration {
 
     private ServiceInstance current() {
         return self.find()
-                .map(SpringInstance::of)
+                .map(SpringInstanceConverter::of)
                 .orElseGet(() -> new DefaultServiceInstance("", self.service(), "localhost", 0, false));
     }
 }

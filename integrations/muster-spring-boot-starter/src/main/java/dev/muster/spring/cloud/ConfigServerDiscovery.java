@@ -43,7 +43,7 @@ public final class ConfigServerDiscovery implements ApplicationListener<Applicat
                 .filter(method -> method.getName().equals("registerIfAbsent"))
                 .findFirst()
                 .orElseThrow(NoSuchMethodException::new);
-        ConfigServers servers = new ConfigServers();
+        ConfigServerLocator servers = new ConfigServerLocator();
         ApplicationContextInitializer<ConfigurableApplicationContext> handOver = servers::follow;
         event.getSpringApplication().addInitializers(handOver);
         Object supplier =

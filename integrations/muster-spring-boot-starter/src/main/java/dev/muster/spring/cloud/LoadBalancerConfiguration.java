@@ -52,7 +52,9 @@ public class LoadBalancerConfiguration {
     LoadBalancerCacheManager musterCache(ApplicationContext context, Environment environment, ServiceLists lists) {
         LoadBalancerCacheManager caches =
                 parent(context).getBeanProvider(LoadBalancerCacheManager.class).getIfAvailable();
-        return caches == null ? null : new CacheOfOthers(LoadBalancerClientFactory.getName(environment), lists, caches);
+        return caches == null
+                ? null
+                : new OtherRegistriesCache(LoadBalancerClientFactory.getName(environment), lists, caches);
     }
 
     /**

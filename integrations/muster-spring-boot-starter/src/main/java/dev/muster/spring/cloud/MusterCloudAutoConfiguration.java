@@ -43,14 +43,14 @@ import reactor.core.publisher.Flux;
 public class MusterCloudAutoConfiguration {
     /** Tracks the route rebuilds of Spring Cloud Gateway, if the application is a gateway. */
     @Bean
-    RouteRebuilds musterRouteRebuilds() {
-        return new RouteRebuilds();
+    RouteRebuildTracker musterRouteRebuilds() {
+        return new RouteRebuildTracker();
     }
 
     /** Tells Spring Cloud about changes. */
     @Bean(destroyMethod = "close")
-    Heartbeats musterHeartbeats(ApplicationEventPublisher publisher, RouteRebuilds rebuilds) {
-        return new Heartbeats(publisher, rebuilds::isRunning);
+    HeartbeatPublisher musterHeartbeats(ApplicationEventPublisher publisher, RouteRebuildTracker rebuilds) {
+        return new HeartbeatPublisher(publisher, rebuilds::isRunning);
     }
 
     /** Remembers the services that the application calls, for its next process. */
@@ -66,7 +66,10 @@ public class MusterCloudAutoConfiguration {
     /** Keeps the lists of the services that the application calls. */
     @Bean(destroyMethod = "close")
     ServiceLists musterServiceLists(
-            MusterClient client, MusterRoutingProperties routing, Heartbeats heartbeats, RecentServices recent) {
+            MusterClient client,
+            MusterRoutingProperties routing,
+            HeartbeatPublisher heartbeats,
+            RecentServices recent) {
         return new ServiceLists(client, routing::selectorOf, ServiceLists.MAX_LISTS, heartbeats::changed, recent::used);
     }
 
@@ -87,7 +90,7 @@ public class MusterCloudAutoConfiguration {
             MusterProperties properties,
             ServiceLists lists,
             PreloadedLists preloaded,
-            Heartbeats heartbeats) {
+            HeartbeatPublisher heartbeats) {
         return new ServiceNames(
                 client,
                 properties.namespace(),
@@ -117,8 +120,8 @@ public class MusterCloudAutoConfiguration {
     /** Tells Spring Cloud about the registration. */
     @Bean
     @Fallback
-    RegistrationEvents musterRegistrationEvents(ApplicationEventPublisher publisher) {
-        return new RegistrationEvents(publisher);
+    RegistrationEventPublisher musterRegistrationEvents(ApplicationEventPublisher publisher) {
+        return new RegistrationEventPublisher(publisher);
     }
 
     /** The beans for blocking applications. */
@@ -148,13 +151,13 @@ public class MusterCloudAutoConfiguration {
     @ConditionalOnClass(RouteLocator.class)
     static class Gateway {
         @Bean
-        static LocatorDefaults musterLocatorDefaults() {
-            return new LocatorDefaults();
+        static LocatorDefaultsRestorer musterLocatorDefaults() {
+            return new LocatorDefaultsRestorer();
         }
 
         @Bean
-        RouteTargets musterRouteTargets(PreloadedLists lists) {
-            return new RouteTargets(lists);
+        RouteTargetPreloader musterRouteTargets(PreloadedLists lists) {
+            return new RouteTargetPreloader(lists);
         }
     }
 

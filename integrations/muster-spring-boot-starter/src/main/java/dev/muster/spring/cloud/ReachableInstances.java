@@ -23,7 +23,7 @@ final class ReachableInstances {
         @Override
         public List<ServiceInstance> getInstances(String serviceId) {
             return refused.removeFrom(
-                    SpringInstance.preferWeighted(lists.select(serviceId, all.getInstances(serviceId))));
+                    SpringInstanceConverter.preferWeighted(lists.select(serviceId, all.getInstances(serviceId))));
         }
 
         @Override
@@ -45,7 +45,7 @@ final class ReachableInstances {
             return all.getInstances(serviceId)
                     .collectList()
                     .flatMap(found -> select(serviceId, found))
-                    .map(SpringInstance::preferWeighted)
+                    .map(SpringInstanceConverter::preferWeighted)
                     .flatMapIterable(refused::removeFrom);
         }
 

@@ -239,7 +239,9 @@ public final class ServiceLists implements AutoCloseable {
             if (known == null || !known.position().equals(snapshot.position())) {
                 known = new Converted(
                         snapshot.position(),
-                        snapshot.serving().stream().map(SpringInstance::of).toList());
+                        snapshot.serving().stream()
+                                .map(SpringInstanceConverter::of)
+                                .toList());
                 converted = known;
             }
             return known.instances();

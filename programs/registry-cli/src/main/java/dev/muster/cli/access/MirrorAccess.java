@@ -6,7 +6,7 @@ import dev.muster.client.AccessAdmin;
 import dev.muster.client.AccessRole;
 import dev.muster.client.AccessRule;
 import dev.muster.config.check.ServicePatterns;
-import dev.muster.config.site.Mirrors;
+import dev.muster.config.site.MirrorNames;
 import dev.muster.config.system.SystemNames;
 import java.util.List;
 import java.util.Optional;
@@ -22,11 +22,12 @@ record MirrorAccess(AccessRole role) {
      * The rule that allows reading the leases of mirrors. By its lease, the other site's mirror recognizes an instance here as a copy
      * even if its metadata was replaced, and does not copy that instance again.
      */
-    private static final AccessRule LEASES = AccessRule.parse("read:" + SystemNames.NAMESPACE + "/" + Mirrors.LEASES);
+    private static final AccessRule LEASES =
+            AccessRule.parse("read:" + SystemNames.NAMESPACE + "/" + MirrorNames.LEASES);
 
     /** Creates a role that may read these services. Patterns without a namespace mean the default one, as in the mirror's file. */
     static MirrorAccess of(String site, List<String> services) {
-        String name = "mirror-" + Converters.parse("SITE", site, Mirrors::siteName);
+        String name = "mirror-" + Converters.parse("SITE", site, MirrorNames::siteName);
         return Converters.parse("SERVICE", () -> {
             Stream<AccessRule> rules = ServicePatterns.parse(services, "default").patterns().stream()
                     .map(pattern -> AccessRule.parse("read:" + pattern));

@@ -88,7 +88,7 @@ record ServiceAccess(String name, List<AccessRule> rules, boolean adopts) {
         List<String> roles = principal.map(Principal::roles).orElse(List.of());
         requireNoPrivileges(list, roles);
         requireOwnRole(list);
-        Admissions.requireFreeCertificate(name, list);
+        PrincipalProvisioner.requireFreeCertificate(name, list);
         if (!adopts && principal.isPresent() && !roles.contains(role())) {
             throw new CliException(
                     ExitCode.REFUSED,
@@ -102,7 +102,7 @@ record ServiceAccess(String name, List<AccessRule> rules, boolean adopts) {
         // A role with rules but without a principal for the certificate means that access was revoked: a revocation
         // leaves the role behind, whereas restoring a backup from before the admission removes both.
         boolean wasRevoked =
-                !present.isEmpty() && Admissions.ownerOf(name, list).isEmpty();
+                !present.isEmpty() && PrincipalProvisioner.ownerOf(name, list).isEmpty();
         if (wasRevoked && !adopts) {
             throw new CliException(
                     ExitCode.REFUSED,
@@ -117,7 +117,7 @@ record ServiceAccess(String name, List<AccessRule> rules, boolean adopts) {
         if (present.isEmpty()) {
             access.setRole(new AccessRole(role(), List.of(UNFINISHED)));
         }
-        new Admissions(access, messages).admit(List.of(new Admissions.Wanted(name, role())));
+        new PrincipalProvisioner(access, messages).admit(List.of(new PrincipalProvisioner.Wanted(name, role())));
         if (lacksRules) {
             access.setRole(role);
         }
@@ -130,7 +130,7 @@ record ServiceAccess(String name, List<AccessRule> rules, boolean adopts) {
                 role,
                 lacksRules
                         || !roles.contains(role())
-                        || Admissions.ownerOf(name, list).isEmpty());
+                        || PrincipalProvisioner.ownerOf(name, list).isEmpty());
     }
 
     private String role() {

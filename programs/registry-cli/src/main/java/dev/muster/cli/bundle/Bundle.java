@@ -40,7 +40,7 @@ public final class Bundle implements AutoCloseable {
     public boolean text(String name, Source<String> source) throws IOException {
         String text = collect(name, source);
         if (text != null) {
-            write(name, Secrets.removeFrom(text));
+            write(name, SecretRedactor.removeFrom(text));
         }
         return text != null;
     }
@@ -49,7 +49,7 @@ public final class Bundle implements AutoCloseable {
     public void json(String name, Source<JsonObject> source) throws IOException {
         JsonObject document = collect(name, source);
         if (document != null) {
-            write(name, JsonText.page(Secrets.removeFrom(document).getAsJsonObject()));
+            write(name, JsonText.page(SecretRedactor.removeFrom(document).getAsJsonObject()));
         }
     }
 
@@ -72,7 +72,7 @@ public final class Bundle implements AutoCloseable {
 
     /** Returns one line for each part that could not be collected. */
     public List<String> missing() {
-        return missing.stream().map(Secrets::removeFrom).toList();
+        return missing.stream().map(SecretRedactor::removeFrom).toList();
     }
 
     /** Completes the file. */

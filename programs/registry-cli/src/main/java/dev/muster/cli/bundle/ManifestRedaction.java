@@ -57,14 +57,14 @@ final class ManifestRedaction {
             return command(words);
         }
         if (URL.matcher(name).matches() && value instanceof JsonPrimitive url) {
-            return new JsonPrimitive(url.getAsString().replaceFirst("(?s)\\?.*", "?" + Secrets.REMOVED));
+            return new JsonPrimitive(url.getAsString().replaceFirst("(?s)\\?.*", "?" + SecretRedactor.REMOVED));
         }
         if (JAVA_OPTIONS.matcher(name).matches() && value instanceof JsonPrimitive options) {
             return new JsonPrimitive(Stream.of(options.getAsString().strip().split("\\s+", -1))
-                    .map(option -> JVM_OPTION.matcher(option).matches() ? option : Secrets.REMOVED)
+                    .map(option -> JVM_OPTION.matcher(option).matches() ? option : SecretRedactor.REMOVED)
                     .collect(Collectors.joining(" ")));
         }
-        return PLAIN.matcher(name).matches() ? value : new JsonPrimitive(Secrets.REMOVED);
+        return PLAIN.matcher(name).matches() ? value : new JsonPrimitive(SecretRedactor.REMOVED);
     }
 
     /**
@@ -78,7 +78,7 @@ final class ManifestRedaction {
         JsonArray reduced = new JsonArray();
         for (JsonElement word : words) {
             boolean isProgram = reduced.isEmpty() && PROGRAM.matcher(text(word)).matches();
-            reduced.add(isProgram ? text(word) : Secrets.REMOVED);
+            reduced.add(isProgram ? text(word) : SecretRedactor.REMOVED);
         }
         return reduced;
     }

@@ -8,7 +8,7 @@ import dev.muster.cli.context.ExitCode;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.config.FileProblem;
-import dev.muster.config.check.Checkers;
+import dev.muster.config.check.CheckerNames;
 import dev.muster.config.check.ServicePatterns;
 import dev.muster.host.HostName;
 import dev.muster.host.StopSignal;
@@ -50,7 +50,7 @@ public final class CheckerCommand implements Callable<Integer> {
     private List<String> allow = new ArrayList<>();
 
     @Option(names = "--group", paramLabel = "GROUP", description = "Runs the checks of this group. Default: default")
-    private String group = Checkers.DEFAULT_GROUP;
+    private String group = CheckerNames.DEFAULT_GROUP;
 
     @Option(
             names = "--service",
@@ -98,8 +98,8 @@ public final class CheckerCommand implements Callable<Integer> {
     }
 
     private CheckerOptions options() {
-        if (!Checkers.isGroup(group)) {
-            throw CliException.invalid("--group: " + group, Checkers.GROUP_RULE);
+        if (!CheckerNames.isGroup(group)) {
+            throw CliException.invalid("--group: " + group, CheckerNames.GROUP_RULE);
         }
         if (name != null && !NAME.matcher(name).matches()) {
             throw CliException.invalid(

@@ -8,7 +8,7 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.check.Check;
-import dev.muster.config.check.Checkers;
+import dev.muster.config.check.CheckerNames;
 import dev.muster.config.check.ServicePatterns;
 import dev.muster.config.system.SystemNames;
 import java.util.ArrayList;
@@ -52,11 +52,11 @@ public final class MissingCheckers {
     }
 
     private static List<InstanceKey> withoutChecker(MusterClient client, String group, List<InstanceKey> keys) {
-        LookupQuery query = LookupQuery.of(Checkers.service(group))
+        LookupQuery query = LookupQuery.of(CheckerNames.service(group))
                 .namespace(SystemNames.NAMESPACE)
                 .consistency(Consistency.LOCAL);
         List<ServicePatterns> followed = client.lookup(query).instances().stream()
-                .map(checker -> Checkers.services(checker.metadata()))
+                .map(checker -> CheckerNames.services(checker.metadata()))
                 .toList();
         return keys.stream()
                 .filter(key -> followed.stream().noneMatch(each -> each.matches(key.namespace(), key.service())))

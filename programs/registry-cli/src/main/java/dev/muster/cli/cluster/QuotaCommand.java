@@ -10,7 +10,7 @@ import dev.muster.cli.output.Output;
 import dev.muster.cli.output.QuotaView;
 import dev.muster.client.MemoryQuota;
 import dev.muster.client.MemoryUse;
-import dev.muster.config.Values;
+import dev.muster.config.ValueParsers;
 import java.util.List;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
@@ -129,7 +129,7 @@ public final class QuotaCommand {
         try {
             return size.equals(wordForZero)
                     ? 0
-                    : Values.size(minBytes, MAX_BYTES).apply(size);
+                    : ValueParsers.size(minBytes, MAX_BYTES).apply(size);
         } catch (IllegalArgumentException e) {
             throw CliException.invalid("SIZE: " + size, "'" + wordForZero + "', or " + e.getMessage());
         }

@@ -10,7 +10,7 @@ import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceSummary;
 import dev.muster.config.check.Check;
 import dev.muster.config.check.CheckResult;
-import dev.muster.config.check.Checkers;
+import dev.muster.config.check.CheckerNames;
 import dev.muster.config.system.SystemNames;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,7 +35,8 @@ final class CheckFindings {
             // Reports nothing if no checker runs, because all stored check results are outdated then.
             boolean hasCheckers = client.services(SystemNames.NAMESPACE, Consistency.LOCAL)
                     .anyMatch(each -> each.serving() > 0
-                            && Checkers.group(each.namespace(), each.service()).isPresent());
+                            && CheckerNames.group(each.namespace(), each.service())
+                                    .isPresent());
             return hasCheckers ? read(client) : List.of();
         } catch (MusterException e) {
             return e.reason() == MusterException.Reason.PERMISSION_DENIED

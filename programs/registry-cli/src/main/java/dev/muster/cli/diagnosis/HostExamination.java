@@ -183,7 +183,7 @@ final class HostExamination {
             found.addAll(shown(nodes));
             found.addAll(ProblemFindings.of(client));
             found.addAll(CheckFindings.of(client));
-            found.addAll(DoubleListings.of(client, units()));
+            found.addAll(DoubleListingFindings.of(client, units()));
             // These warnings get the severity NOTE, which does not change the exit code: the registry itself works
             // correctly, and scripts rely on the exit code.
             for (String warning : KeyspaceWarnings.read(client)) {

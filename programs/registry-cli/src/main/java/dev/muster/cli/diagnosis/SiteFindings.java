@@ -3,7 +3,7 @@ package dev.muster.cli.diagnosis;
 
 import dev.muster.cli.doctor.Finding;
 import dev.muster.cli.output.SitesView;
-import dev.muster.config.site.Mirrors;
+import dev.muster.config.site.MirrorNames;
 import dev.muster.config.site.SiteReport;
 import dev.muster.config.system.SystemNames;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ final class SiteFindings {
                         "examine that site, the link and the credentials; 'muster mirror --dry-run FILE' tries them");
             case UNATTENDED ->
                 Optional.of("start 'muster mirror', or forget the site with 'muster services deregister --namespace "
-                        + SystemNames.NAMESPACE + " " + Mirrors.SITES + "/" + site.name() + "'");
+                        + SystemNames.NAMESPACE + " " + MirrorNames.SITES + "/" + site.name() + "'");
         };
     }
 

@@ -96,7 +96,7 @@ public final class Doctor {
             add(checks, "backup", new BackupCheck(cluster.backups()));
         }
         add(checks, "status", cluster::findings);
-        return Examination.run(checks, limit);
+        return DoctorCheckRunner.run(checks, limit);
     }
 
     private void addNode(List<DoctorCheck.Named> checks, NodeSettings node, Optional<Path> process) {

@@ -10,8 +10,8 @@ import dev.muster.cli.output.PlanView;
 import dev.muster.client.MusterException;
 import dev.muster.sync.file.InstanceFiles;
 import dev.muster.sync.reconcile.CatalogReader;
-import dev.muster.sync.reconcile.Mode;
 import dev.muster.sync.reconcile.Plan;
+import dev.muster.sync.reconcile.ReconcileOption;
 import dev.muster.sync.reconcile.Reconciler;
 import dev.muster.sync.reconcile.Reconciliation;
 import java.nio.file.Path;
@@ -107,19 +107,19 @@ public final class ApplyCommand implements Callable<Integer> {
         return files;
     }
 
-    private Set<Mode> modes() {
-        Set<Mode> modes = EnumSet.noneOf(Mode.class);
+    private Set<ReconcileOption> modes() {
+        Set<ReconcileOption> modes = EnumSet.noneOf(ReconcileOption.class);
         if (adopt) {
-            modes.add(Mode.ADOPT);
+            modes.add(ReconcileOption.ADOPT);
         }
         if (prune) {
-            modes.add(Mode.PRUNE);
+            modes.add(ReconcileOption.PRUNE);
         }
         if (yes) {
-            modes.add(Mode.CONFIRMED);
+            modes.add(ReconcileOption.CONFIRMED);
         }
         if (keepServices) {
-            modes.add(Mode.KEEP_SERVICES);
+            modes.add(ReconcileOption.KEEP_SERVICES);
         }
         return modes;
     }

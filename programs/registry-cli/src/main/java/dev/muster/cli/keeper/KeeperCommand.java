@@ -4,7 +4,7 @@ package dev.muster.cli.keeper;
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
-import dev.muster.cli.manifest.Programs;
+import dev.muster.cli.manifest.ProgramRecognizer;
 import dev.muster.cli.manifest.Protocol;
 import dev.muster.cli.output.Format;
 import dev.muster.cli.output.IncidentView;
@@ -15,8 +15,8 @@ import dev.muster.cli.output.UnitView;
 import dev.muster.cli.process.ExternalProgram;
 import dev.muster.config.FileProblem;
 import dev.muster.host.control.Attribution;
+import dev.muster.host.control.ControlAnswer;
 import dev.muster.host.control.IncidentList;
-import dev.muster.host.control.Outcome;
 import dev.muster.host.control.ReleaseList;
 import dev.muster.host.control.Request;
 import dev.muster.host.control.Request.Action;
@@ -110,7 +110,7 @@ public final class KeeperCommand {
                             paramLabel = "PROGRAM",
                             description = "The jar, directory or program, and its arguments. Write -- before options.")
                     List<String> words) {
-        Programs programs = new Programs(
+        ProgramRecognizer programs = new ProgramRecognizer(
                 Path.of("").toAbsolutePath(),
                 context.environment().getOrDefault("PATH", ""),
                 warning -> context.console().printMessage("warning: " + warning));
@@ -223,7 +223,7 @@ public final class KeeperCommand {
             description = "The present unit returns to its former manifest, unless its new process has taken over. "
                     + "Returns at once.")
     int cancel() {
-        Reply<Outcome> reply = socket().send(new Request.Cancel());
+        Reply<ControlAnswer> reply = socket().send(new Request.Cancel());
         context.output().result(reply.answer().said(), List.of(), reply::json);
         return ExitCode.OK.number();
     }
@@ -236,7 +236,7 @@ public final class KeeperCommand {
     int shutdown() {
         rollouts().shutDown();
         String sentence = "all units are down; the next keeper starts them";
-        context.output().result(sentence, List.of(), new Outcome(sentence)::toJson);
+        context.output().result(sentence, List.of(), new ControlAnswer(sentence)::toJson);
         return ExitCode.OK.number();
     }
 
@@ -432,18 +432,18 @@ public final class KeeperCommand {
         });
     }
 
-    private static Duration longest(Outcome answer) {
+    private static Duration longest(ControlAnswer answer) {
         return Duration.ofMillis(answer.longestMillis().orElseThrow());
     }
 
-    private int sendInTurn(Request.ForUnit<Outcome> request) {
+    private int sendInTurn(Request.ForUnit<ControlAnswer> request) {
         return sendInTurn(request, (copy, answer) -> {});
     }
 
     /** Sends the request to the unit, or to each of its copies in turn. Stops at the first copy that fails. */
-    private int sendInTurn(Request.ForUnit<Outcome> request, BiConsumer<String, Outcome> await) {
+    private int sendInTurn(Request.ForUnit<ControlAnswer> request, BiConsumer<String, ControlAnswer> await) {
         socket().sendToCopies(request, (unit, reply) -> {
-            Outcome answer = reply.answer();
+            ControlAnswer answer = reply.answer();
             answer.remark().ifPresent(context.output()::printMessage);
             await.accept(unit, answer);
             context.output().result(answer.said(), List.of(unit), reply::json);

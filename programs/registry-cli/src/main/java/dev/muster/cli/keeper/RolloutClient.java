@@ -9,7 +9,7 @@ import dev.muster.cli.output.Columns;
 import dev.muster.cli.output.Output;
 import dev.muster.cli.output.TerminalText;
 import dev.muster.host.Deadline;
-import dev.muster.host.control.Busy;
+import dev.muster.host.control.BusyAnswer;
 import dev.muster.host.control.HistoryAnswer;
 import dev.muster.host.control.ReleaseList;
 import dev.muster.host.control.Request;
@@ -64,7 +64,7 @@ final class RolloutClient {
     Reply<ReleaseList> releases(Request.History request) {
         for (boolean isFirst = true; ; isFirst = false) {
             Reply<HistoryAnswer> reply = keeper.send(request);
-            if (!(reply.answer() instanceof Busy busy)) {
+            if (!(reply.answer() instanceof BusyAnswer busy)) {
                 return new Reply<>((ReleaseList) reply.answer(), reply.json());
             }
             pauseAfter(busy, isFirst);
@@ -76,7 +76,7 @@ final class RolloutClient {
         Request<RolloutAnswer> request = first;
         for (boolean isFirst = true; ; isFirst = false) {
             Reply<RolloutAnswer> reply = keeper.send(request);
-            if (!(reply.answer().result() instanceof Busy busy)) {
+            if (!(reply.answer().result() instanceof BusyAnswer busy)) {
                 return reply;
             }
             if (busy.to().isPresent() && request instanceof Request.Rollback rollback) {
@@ -89,7 +89,7 @@ final class RolloutClient {
     }
 
     /** Pauses before the next attempt. Fails if the earlier deployment has stalled. */
-    private void pauseAfter(Busy busy, boolean isFirst) {
+    private void pauseAfter(BusyAnswer busy, boolean isFirst) {
         if (isFirst) {
             context.output().printMessage("waiting for the end of an earlier deployment; 'muster keeper ps' shows it");
         }

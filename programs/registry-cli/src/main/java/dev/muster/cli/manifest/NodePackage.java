@@ -39,8 +39,10 @@ final class NodePackage {
         }
         ManifestDraft draft = new ManifestDraft(
                 directory,
-                Programs.join(Programs.join(List.of(Programs.ENV), command), arguments),
-                text(description, "name").orElse(Programs.nameOf(directory)).replaceFirst("^@.*/", ""));
+                ProgramRecognizer.join(ProgramRecognizer.join(List.of(ProgramRecognizer.ENV), command), arguments),
+                text(description, "name")
+                        .orElse(ProgramRecognizer.nameOf(directory))
+                        .replaceFirst("^@.*/", ""));
         draft.variable("NODE_ENV", "production");
         if (needsNpm) {
             draft.variable("NPM_CONFIG_UPDATE_NOTIFIER", "false");

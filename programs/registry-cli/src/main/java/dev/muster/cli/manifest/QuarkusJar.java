@@ -51,8 +51,8 @@ record QuarkusJar(String name, boolean isSingleFile, boolean hasHttp, boolean ha
         Path libraries = file.resolveSibling("lib/main");
         String classes = "io/quarkus/" + extension.replace('-', '/') + "/runtime/";
         try (Stream<Path> files = Files.isDirectory(libraries) ? Files.list(libraries) : Stream.empty()) {
-            return files.anyMatch(
-                            each -> Programs.nameOf(each).matches("io\\.quarkus\\.quarkus-" + extension + "-\\d.*"))
+            return files.anyMatch(each ->
+                            ProgramRecognizer.nameOf(each).matches("io\\.quarkus\\.quarkus-" + extension + "-\\d.*"))
                     || jar.stream().anyMatch(entry -> entry.getName().startsWith(classes));
         }
     }

@@ -12,16 +12,16 @@ import dev.muster.client.NodeAnswer;
 import dev.muster.client.NodeStatus;
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.check.ServicePatterns;
-import dev.muster.config.site.Mirrors;
+import dev.muster.config.site.MirrorNames;
 import dev.muster.config.site.SiteReport;
 import dev.muster.sync.kubernetes.ApiServer;
 import dev.muster.sync.kubernetes.KubernetesDryRun;
 import dev.muster.sync.kubernetes.SliceBudget;
 import dev.muster.sync.reconcile.CatalogReader;
 import dev.muster.sync.sites.CopiedService;
+import dev.muster.sync.sites.MirrorSettings;
 import dev.muster.sync.sites.Site;
 import dev.muster.sync.sites.SiteFailure;
-import dev.muster.sync.sites.Sites;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -38,7 +38,7 @@ import java.util.Set;
  */
 final class DryRun {
     private final Context context;
-    private final Sites sites;
+    private final MirrorSettings sites;
     private final List<CopiedService> all = new ArrayList<>();
 
     /** The description of each cluster seen so far, by cluster id. */
@@ -46,7 +46,7 @@ final class DryRun {
 
     private ExitCode code = ExitCode.OK;
 
-    DryRun(Context context, Sites sites) {
+    DryRun(Context context, MirrorSettings sites) {
         this.context = context;
         this.sites = sites;
     }
@@ -101,7 +101,7 @@ final class DryRun {
     private static Optional<ServiceInstance> firstOwnInstance(CatalogReader local, Site site) {
         return local.ofServices(local.services("")
                         .filter(service -> site.originalOf(service).isPresent()))
-                .filter(instance -> Mirrors.origin(instance.metadata()).isEmpty())
+                .filter(instance -> MirrorNames.origin(instance.metadata()).isEmpty())
                 .findFirst();
     }
 

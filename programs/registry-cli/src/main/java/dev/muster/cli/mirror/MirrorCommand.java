@@ -5,13 +5,13 @@ import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.client.MusterClient;
-import dev.muster.config.document.Problems;
+import dev.muster.config.document.ProblemCollector;
 import dev.muster.host.StopSignal;
 import dev.muster.sync.kubernetes.ApiServer;
 import dev.muster.sync.mirror.RunningMirror;
+import dev.muster.sync.sites.MirrorSettings;
+import dev.muster.sync.sites.MirrorSettingsReader;
 import dev.muster.sync.sites.Site;
-import dev.muster.sync.sites.Sites;
-import dev.muster.sync.sites.SitesFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -54,14 +54,14 @@ public final class MirrorCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Problems problems = new Problems(file.toString());
-        Optional<Sites> read = SitesFile.read(file, context.environment(), problems);
+        ProblemCollector problems = new ProblemCollector(file.toString());
+        Optional<MirrorSettings> read = MirrorSettingsReader.read(file, context.environment(), problems);
         problems.warnings().forEach(warning -> context.console().printMessage("warning: " + warning));
         problems.lines().forEach(context.console()::printMessage);
         if (read.isEmpty()) {
             return ExitCode.INVALID.number();
         }
-        Sites sites = read.get();
+        MirrorSettings sites = read.get();
         Map<Site, MusterClient> clients = new LinkedHashMap<>();
         Map<Site, ApiServer> apiServers = new LinkedHashMap<>();
         try {
@@ -113,7 +113,7 @@ public final class MirrorCommand implements Callable<Integer> {
         }
     }
 
-    private ExitCode run(Sites sites, Map<Site, MusterClient> clients, Map<Site, ApiServer> apiServers) {
+    private ExitCode run(MirrorSettings sites, Map<Site, MusterClient> clients, Map<Site, ApiServer> apiServers) {
         // This client is never closed, because closing its session would remove the copies.
         MusterClient local = context.connect(CLIENT_NAME, sites.stale());
         try (RunningMirror mirror = new RunningMirror(

@@ -12,7 +12,7 @@ import dev.muster.client.NodeAnswer;
 import dev.muster.client.NodeStatus;
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.site.FailoverReport;
-import dev.muster.config.site.Mirrors;
+import dev.muster.config.site.MirrorNames;
 import dev.muster.config.site.SiteReport;
 import dev.muster.config.system.SystemNames;
 import java.time.Instant;
@@ -34,8 +34,8 @@ public final class RegisteredSites {
             if (sites.isEmpty()) {
                 return SitesView.NONE;
             }
-            boolean isAttended = !instances(client, "locks", Mirrors.LOCK).isEmpty();
-            List<FailoverReport> failovers = instances(client, SystemNames.NAMESPACE, Mirrors.FAILOVERS).stream()
+            boolean isAttended = !instances(client, "locks", MirrorNames.LOCK).isEmpty();
+            List<FailoverReport> failovers = instances(client, SystemNames.NAMESPACE, MirrorNames.FAILOVERS).stream()
                     .map(instance -> FailoverReport.of(instance.metadata()))
                     .toList();
             return new SitesView(sites, isAttended, failovers, now, "");
@@ -49,7 +49,7 @@ public final class RegisteredSites {
     }
 
     private static List<SiteReport> sites(MusterClient client) {
-        return instances(client, SystemNames.NAMESPACE, Mirrors.SITES).stream()
+        return instances(client, SystemNames.NAMESPACE, MirrorNames.SITES).stream()
                 .map(each -> SiteReport.of(each.id(), each.status() == InstanceStatus.UP, each.metadata()))
                 .filter(report -> report.order() > 0)
                 .sorted(Comparator.comparingInt(SiteReport::order))

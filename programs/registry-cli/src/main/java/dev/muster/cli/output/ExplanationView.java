@@ -31,7 +31,7 @@ public final class ExplanationView {
 
     public static JsonObject document(String namespace, String service, Explanations explanations) {
         JsonFields fields = new JsonFields().text("namespace", namespace).text("service", service);
-        return PositionFields.put(fields, explanations.position())
+        return PositionJson.put(fields, explanations.position())
                 .array(
                         "instances",
                         explanations.instances().stream()

@@ -76,7 +76,7 @@ public final class FleetView {
         output.list(columns, report.entries(), () -> {
             JsonFields coverage = new JsonFields().flag("complete", report.gap().isEmpty());
             report.gap().ifPresent(gap -> coverage.time("from", gap.until()).text("limit", gap.reason()));
-            return PositionFields.put(new JsonFields(), report.position())
+            return PositionJson.put(new JsonFields(), report.position())
                     .object("coverage", coverage.toObject())
                     .array(
                             what,

@@ -31,7 +31,7 @@ public final class HashView {
         JsonFields fields = new JsonFields().text("endpoint", node.endpoint());
         NodeProblem.put(fields, node);
         node.answer()
-                .ifPresent(hash -> PositionFields.put(fields, hash.position())
+                .ifPresent(hash -> PositionJson.put(fields, hash.position())
                         .text("node", hash.node())
                         .bits("hash", hash.hash()));
         return fields.toObject();

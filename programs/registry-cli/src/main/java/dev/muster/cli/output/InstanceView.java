@@ -37,7 +37,7 @@ public final class InstanceView {
     /** Returns the result of a lookup. */
     public static JsonObject document(String namespace, String service, LookupResult result) {
         JsonFields fields = new JsonFields().text("namespace", namespace).text("service", service);
-        return PositionFields.put(fields, result.position())
+        return PositionJson.put(fields, result.position())
                 .millis("ageMillis", result.age())
                 .flag("known", result.known())
                 .number("notServing", result.notServing())

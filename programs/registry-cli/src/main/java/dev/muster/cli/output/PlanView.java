@@ -6,7 +6,7 @@ import com.google.common.collect.Lists;
 import com.google.gson.JsonObject;
 import dev.muster.client.ServiceInstance;
 import dev.muster.sync.reconcile.Plan;
-import dev.muster.sync.reconcile.Reserved;
+import dev.muster.sync.reconcile.ReservedNameRules;
 import dev.muster.sync.reconcile.Step;
 import java.util.Locale;
 import java.util.Map;
@@ -89,7 +89,8 @@ public final class PlanView {
         values.put("status", instance.status().name().toLowerCase(Locale.ROOT));
         values.values().removeIf(String::isEmpty);
         instance.metadata()
-                .forEach((key, value) -> values.put(Reserved.isMetadataKey(key) ? key : "metadata." + key, value));
+                .forEach((key, value) ->
+                        values.put(ReservedNameRules.isMetadataKey(key) ? key : "metadata." + key, value));
         return values;
     }
 }

@@ -31,7 +31,7 @@ public final class SnapshotView {
         NodeProblem.put(fields, row.outcome());
         row.outcome()
                 .answer()
-                .ifPresent(taken -> PositionFields.put(fields, taken.position())
+                .ifPresent(taken -> PositionJson.put(fields, taken.position())
                         .number("index", taken.index())
                         .number("bytes", taken.bytes()));
         return fields.toObject();

@@ -92,7 +92,7 @@ public final class StatusView {
     }
 
     private static void put(JsonFields fields, NodeStatus status) {
-        PositionFields.put(fields, status.position())
+        PositionJson.put(fields, status.position())
                 .millis("ageMillis", status.age())
                 .text("clusterId", status.clusterId())
                 .text("node", status.node())

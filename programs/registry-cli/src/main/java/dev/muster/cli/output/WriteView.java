@@ -16,13 +16,13 @@ public final class WriteView {
 
     /** Returns the result of a registration without a session. */
     public static JsonObject registered(InstanceKey key, Position position, long incarnation) {
-        return PositionFields.put(InstanceView.key(key), position)
+        return PositionJson.put(InstanceView.key(key), position)
                 .number("incarnation", incarnation)
                 .toObject();
     }
 
     /** Returns the result of an update or a deregistration. */
     public static JsonObject written(InstanceKey key, Position position) {
-        return PositionFields.put(InstanceView.key(key), position).toObject();
+        return PositionJson.put(InstanceView.key(key), position).toObject();
     }
 }

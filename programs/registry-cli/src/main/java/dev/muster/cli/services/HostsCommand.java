@@ -4,7 +4,7 @@ package dev.muster.cli.services;
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
-import dev.muster.cli.health.LostHosts;
+import dev.muster.cli.health.LostHostRemover;
 import dev.muster.cli.output.FleetView;
 import dev.muster.cli.output.JsonFields;
 import dev.muster.client.Consistency;
@@ -55,7 +55,7 @@ public final class HostsCommand {
                     + "registered, or if the host is unknown.")
     int forget(
             @Parameters(paramLabel = "HOST", description = "The name of its keeper, as in 'muster ps'.") String host) {
-        if (!context.callWithClient(client -> LostHosts.forget(client, host))) {
+        if (!context.callWithClient(client -> LostHostRemover.forget(client, host))) {
             throw new CliException(
                     ExitCode.REFUSED, "found no lost host " + host + "; 'muster ps' shows the names of the hosts");
         }

@@ -8,7 +8,7 @@ import dev.muster.client.InstanceStatus;
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.check.Check;
 import dev.muster.config.check.InvalidCheckException;
-import dev.muster.sync.reconcile.InstanceRules;
+import dev.muster.sync.reconcile.InstanceValidator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +75,7 @@ final class InstanceOptions {
                 .metadata(metadata);
         if (hasCheck()) {
             result = result.metadata(Check.METADATA_KEY, toCheck().toJson()).status(InstanceStatus.STARTING);
-            InstanceRules.require(result);
+            InstanceValidator.require(result);
         }
         return status == null ? result : result.status(status);
     }

@@ -88,7 +88,7 @@ public final class MaintenanceCommand {
                     .filter(scope -> !scope.id().isEmpty())
                     .collect(Collectors.toSet());
             if (!instances.isEmpty()) {
-                UnitCoverage.find(client, names, KeeperHost.MAX_SERVICES_FOR_A_WARNING).stream()
+                UnitCoverage.find(client, names, RegisteredKeeper.MAX_SERVICES_FOR_A_WARNING).stream()
                         .flatMap(units -> units.stillCovered(instances).stream())
                         .forEach(note -> context.output().printMessage("note: " + note));
             }

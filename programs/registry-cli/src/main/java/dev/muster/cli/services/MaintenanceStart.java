@@ -272,7 +272,7 @@ final class MaintenanceStart {
 
     private void warnOfUnits(MaintenanceRequest request) {
         try {
-            UnitCoverage.find(client, names(request), KeeperHost.MAX_SERVICES_FOR_A_WARNING)
+            UnitCoverage.find(client, names(request), RegisteredKeeper.MAX_SERVICES_FOR_A_WARNING)
                     .ifPresent(units -> units.missed(false).forEach(this::warn));
         } catch (MusterException e) {
             warn(UNKNOWN_UNITS + e.detail());

@@ -12,8 +12,8 @@ import dev.muster.client.MusterException.Reason;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.WriteResult;
 import dev.muster.config.check.Check;
-import dev.muster.sync.reconcile.InstanceRules;
-import dev.muster.sync.reconcile.Reserved;
+import dev.muster.sync.reconcile.InstanceValidator;
+import dev.muster.sync.reconcile.ReservedNameRules;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -99,9 +99,10 @@ final class OperatorUpdate {
             ServiceInstance remaining = InstanceUpdate.none()
                     .removeMetadata(update.removedMetadata().toArray(String[]::new))
                     .applyTo(listed);
-            update = update.metadata(Reserved.keep(remaining, update.metadata().get()));
+            update = update.metadata(
+                    ReservedNameRules.keep(remaining, update.metadata().get()));
             if (listed.metadata().containsKey(Check.METADATA_KEY)) {
-                InstanceRules.require(update.applyTo(listed));
+                InstanceValidator.require(update.applyTo(listed));
             }
         }
         return with(given, update, listed.listing().modifyRevision());

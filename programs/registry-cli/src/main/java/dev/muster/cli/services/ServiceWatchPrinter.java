@@ -35,7 +35,7 @@ final class ServiceWatchPrinter {
     private final MusterClient client;
     private final Output output;
     private final Output.Feed<Line> feed;
-    private final ListChanges changes = new ListChanges();
+    private final ListChangeTracker changes = new ListChangeTracker();
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
     private boolean stale;
 

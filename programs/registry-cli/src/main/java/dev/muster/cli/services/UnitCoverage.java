@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 final class UnitCoverage {
     private static final int MAX_NAMED = 10;
 
-    private final KeeperHost keeper;
+    private final RegisteredKeeper keeper;
 
     /** For each host name that is in maintenance, the names whose maintenance ends together with it. */
     private final Map<String, List<String>> running;
@@ -37,7 +37,7 @@ final class UnitCoverage {
 
     private final List<String> additions = new ArrayList<>();
 
-    private UnitCoverage(KeeperHost keeper, Set<String> names, Map<String, List<String>> running) {
+    private UnitCoverage(RegisteredKeeper keeper, Set<String> names, Map<String, List<String>> running) {
         this.keeper = keeper;
         this.running = running;
         covered = new HashSet<>(names);
@@ -57,7 +57,7 @@ final class UnitCoverage {
     /** Finds the keeper of the host with these names, and determines the coverage of its units. Empty if the host has no keeper. */
     static Optional<UnitCoverage> find(MusterClient client, List<String> hostNames, int maxServices) {
         Set<String> names = Set.copyOf(comparable(hostNames));
-        return KeeperHost.find(client, names, maxServices)
+        return RegisteredKeeper.find(client, names, maxServices)
                 .map(keeper -> new UnitCoverage(
                         keeper,
                         names,
@@ -84,7 +84,7 @@ final class UnitCoverage {
     List<String> missed(boolean withAdditions) {
         List<String> warnings = new ArrayList<>();
         for (ServiceInstance unit : keeper.units()) {
-            List<String> hosts = KeeperHost.hosts(unit);
+            List<String> hosts = RegisteredKeeper.hosts(unit);
             boolean isAdded = !Collections.disjoint(hosts, additions);
             boolean hasOwnMaintenance = unit.listing().inMaintenance() && Collections.disjoint(hosts, running.keySet());
             if (Collections.disjoint(hosts, covered) && !(isAdded && withAdditions) && !hasOwnMaintenance) {
@@ -104,7 +104,8 @@ final class UnitCoverage {
         List<String> shown = shortened(warnings);
         if (!keeper.isComplete()) {
             shown.add("it is not known whether units of " + keeper.name()
-                    + " stay in service, because the registry has more than " + KeeperHost.MAX_SERVICES_FOR_A_WARNING
+                    + " stay in service, because the registry has more than "
+                    + RegisteredKeeper.MAX_SERVICES_FOR_A_WARNING
                     + " services; --aliases searches all");
         }
         return shown;
@@ -128,7 +129,7 @@ final class UnitCoverage {
 
     /** Returns why the address may not be that of this host alone. */
     private Optional<String> doubt(String address) {
-        if (KeeperHost.isLocal(address)) {
+        if (RegisteredKeeper.isLocal(address)) {
             return Optional.of("each host has this address");
         }
         if (keeper.shared().containsKey(address)) {

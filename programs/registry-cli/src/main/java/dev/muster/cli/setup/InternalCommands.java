@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.setup;
 
-import dev.muster.cli.access.Admissions;
-import dev.muster.cli.access.ServiceDismissal;
+import dev.muster.cli.access.PrincipalProvisioner;
+import dev.muster.cli.access.ServiceAccessRevoker;
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.CommandSettings;
 import dev.muster.cli.context.Context;
@@ -77,8 +77,8 @@ public final class InternalCommands {
 
     @Command(name = "admit", header = "Gives principals a role, and a certificate with their name.")
     int admit(@Parameters(paramLabel = "NAME=ROLE", arity = "1..*", description = "A principal.") List<String> words) {
-        List<Admissions.Wanted> wanted =
-                words.stream().map(Admissions.Wanted::parse).toList();
+        List<PrincipalProvisioner.Wanted> wanted =
+                words.stream().map(PrincipalProvisioner.Wanted::parse).toList();
         return repeat(client -> admissions(client).admit(wanted));
     }
 
@@ -98,8 +98,8 @@ public final class InternalCommands {
                             paramLabel = "KEEPER",
                             description = "A keeper that does not count.")
                     List<String> keepers) {
-        return repeat(
-                client -> context.console().part(String.join(" ", ServiceDismissal.dismiss(client, name, keepers))));
+        return repeat(client ->
+                context.console().part(String.join(" ", ServiceAccessRevoker.dismiss(client, name, keepers))));
     }
 
     @Command(name = "list-access", header = "Prints which certificates have access.")
@@ -110,21 +110,21 @@ public final class InternalCommands {
     @Command(name = "forget-backups", header = "Forgets the backups of hosts that have left the cluster.")
     int forgetBackups(
             @Parameters(paramLabel = "HOST", arity = "1..*", description = "The name of a host.") List<String> hosts) {
-        return repeat(client -> RemovedBackups.forget(client, hosts));
+        return repeat(client -> RemovedHostBackupCleanup.forget(client, hosts));
     }
 
     @Command(name = "forget-hosts", header = "Forgets the units and backups of hosts that have left the cluster.")
     int forgetHosts(
             @Parameters(paramLabel = "HOST", arity = "1..*", description = "The name of a host.") List<String> hosts) {
         return repeat(client -> {
-            RemovedBackups.forget(client, hosts);
-            RemovedKeepers.forget(client, hosts, new Waiting(context), context.console()::printMessage);
+            RemovedHostBackupCleanup.forget(client, hosts);
+            RemovedHostKeeperCleanup.forget(client, hosts, new RetryWaiter(context), context.console()::printMessage);
         });
     }
 
     @Command(name = "revoke-tokens", header = "Revokes the tokens that files contain.")
     int revokeTokens(@Parameters(paramLabel = "FILE", arity = "1..*", description = "A file.") List<Path> files) {
-        ExposedTokens tokens = ExposedTokens.in(files, context.console()::printMessage);
+        ExposedTokenRevoker tokens = ExposedTokenRevoker.in(files, context.console()::printMessage);
         return repeat(client -> tokens.revoke(client.access()));
     }
 
@@ -132,7 +132,7 @@ public final class InternalCommands {
             name = "retire-keeper",
             header = "Revokes the certificate that all keepers have shared, unless it is in use.")
     int retireKeeper() {
-        return repeat(client -> new SharedKeeperCertificate(client, new Waiting(context))
+        return repeat(client -> new SharedKeeperCertificate(client, new RetryWaiter(context))
                 .retire()
                 .ifPresent(context.console()::data));
     }
@@ -149,7 +149,7 @@ public final class InternalCommands {
                     settings(endpoints(), LeaseHold.LEADER_TIMEOUT).with(tls.files());
             return context.callWithoutDiscovery(settings, client -> {
                 tls.deleteCopies();
-                new LeaseHold(client, name, new Waiting(context), context.console()).run();
+                new LeaseHold(client, name, new RetryWaiter(context), context.console()).run();
                 return ExitCode.OK.number();
             });
         }
@@ -158,7 +158,7 @@ public final class InternalCommands {
     @Command(name = "train", header = "Creates the load for 'muster archive' on the nodes n1 and n2.")
     int train() {
         return run(client -> {
-            new Training(client, this::connectToFirstNode).run(List.of("n1", "n2"));
+            new TrainingLoad(client, this::connectToFirstNode).run(List.of("n1", "n2"));
             return true;
         });
     }
@@ -170,7 +170,7 @@ public final class InternalCommands {
             @Parameters(paramLabel = "JAR", description = "A jar on the class path of the commands.") Path jar,
             @Parameters(paramLabel = "COPY", description = "The file to be written.") Path copy)
             throws IOException {
-        ClassUpgrade.copy(jar, copy);
+        ClassVersionUpgrader.copy(jar, copy);
         return ExitCode.OK.number();
     }
 
@@ -190,8 +190,8 @@ public final class InternalCommands {
         });
     }
 
-    private ClusterCheck cluster(MusterClient client, Expectation expected) {
-        return new ClusterCheck(client.cluster()::status, expected.members, context.console()::printMessage);
+    private ClusterStateWaiter cluster(MusterClient client, Expectation expected) {
+        return new ClusterStateWaiter(client.cluster()::status, expected.members, context.console()::printMessage);
     }
 
     /** Registers an instance, reads it from each node, and deregisters it. */
@@ -221,14 +221,14 @@ public final class InternalCommands {
                 client -> !client.lookup(query).instances().isEmpty());
     }
 
-    private Admissions admissions(MusterClient client) {
-        return new Admissions(client.access(), context.console()::printMessage);
+    private PrincipalProvisioner admissions(MusterClient client) {
+        return new PrincipalProvisioner(client.access(), context.console()::printMessage);
     }
 
     /** Runs idempotent work, and repeats it while the cluster has no leader. */
     private int repeat(Consumer<MusterClient> work) {
         return run(client -> {
-            new Waiting(context).retry(FAILOVER_TIMEOUT, () -> {
+            new RetryWaiter(context).retry(FAILOVER_TIMEOUT, () -> {
                 work.accept(client);
                 return true;
             });

@@ -36,10 +36,10 @@ final class LeaseHold {
 
     private final MusterClient client;
     private final String host;
-    private final Waiting waiting;
+    private final RetryWaiter waiting;
     private final Console console;
 
-    LeaseHold(MusterClient client, String host, Waiting waiting, Console console) {
+    LeaseHold(MusterClient client, String host, RetryWaiter waiting, Console console) {
         this.client = client;
         this.host = host;
         this.waiting = waiting;
@@ -98,7 +98,7 @@ final class LeaseHold {
                 if (e.reason() == MusterException.Reason.LEASE_UNKNOWN) {
                     return;
                 }
-                if (!Waiting.isTemporary(e)) {
+                if (!RetryWaiter.isTemporary(e)) {
                     throw e;
                 }
             }

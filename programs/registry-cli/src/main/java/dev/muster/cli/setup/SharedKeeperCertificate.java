@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.setup;
 
-import dev.muster.cli.access.Admissions;
+import dev.muster.cli.access.PrincipalProvisioner;
 import dev.muster.client.Credential;
 import dev.muster.client.EventQuery;
 import dev.muster.client.EventType;
@@ -37,9 +37,9 @@ final class SharedKeeperCertificate {
     private static final int MAX_NAMED_USERS = 10;
 
     private final MusterClient client;
-    private final Waiting waiting;
+    private final RetryWaiter waiting;
 
-    SharedKeeperCertificate(MusterClient client, Waiting waiting) {
+    SharedKeeperCertificate(MusterClient client, RetryWaiter waiting) {
         this.client = client;
         this.waiting = waiting;
     }
@@ -49,7 +49,7 @@ final class SharedKeeperCertificate {
      * identifies no principal.
      */
     Optional<String> retire() {
-        return Admissions.ownerOf(NAME, client.access().list()).map(owner -> {
+        return PrincipalProvisioner.ownerOf(NAME, client.access().list()).map(owner -> {
             SortedSet<String> users = users(owner.name());
             return users.isEmpty() ? revoke(owner) : stays(users);
         });

@@ -198,7 +198,7 @@ final class DoctorTest {
         };
         finds("warning: the keeper of this host could not be asked: connection refused", "start the keeper");
         DoctorCheck clock = new ClockCheck("n2", new HostPort("beta", 7440), node -> "", Clock.systemUTC());
-        assertThat(Examination.run(List.of(new DoctorCheck.Named("clock", clock)), Duration.ofSeconds(30)))
+        assertThat(DoctorCheckRunner.run(List.of(new DoctorCheck.Named("clock", clock)), Duration.ofSeconds(30)))
                 .singleElement()
                 .matches(Finding::isSerious);
     }
@@ -285,7 +285,7 @@ final class DoctorTest {
     @Test
     void checksThatFailOrHangAreFindings() {
         CountDownLatch never = new CountDownLatch(1);
-        assertThat(Examination.run(
+        assertThat(DoctorCheckRunner.run(
                                 List.of(
                                         new DoctorCheck.Named("disk", () -> {
                                             try {

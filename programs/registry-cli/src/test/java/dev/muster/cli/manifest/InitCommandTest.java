@@ -280,7 +280,7 @@ final class InitCommandTest {
     }
 
     private String init(String... words) {
-        return new Programs(folder, "/usr/bin:/bin", warnings::add)
+        return new ProgramRecognizer(folder, "/usr/bin:/bin", warnings::add)
                 .draft(List.of(words), Optional.empty(), "", Optional.empty())
                 .text();
     }

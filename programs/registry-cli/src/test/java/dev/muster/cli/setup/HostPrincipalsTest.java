@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.muster.cli.Shell;
 import dev.muster.cli.Shell.Run;
 import dev.muster.cli.TestRegistry;
-import dev.muster.cli.access.Admissions;
+import dev.muster.cli.access.PrincipalProvisioner;
 import dev.muster.client.AccessAdmin;
 import dev.muster.client.Change;
 import dev.muster.client.Credential;
@@ -159,7 +159,7 @@ final class HostPrincipalsTest {
         CompletableFuture<Run> waiting = start("retire-keeper");
         former.close();
         assertThat(waiting.join().data()).contains("is revoked; principal keeper keeps its other credentials");
-        assertThat(Admissions.ownerOf("keeper", access.list())).isEmpty();
+        assertThat(PrincipalProvisioner.ownerOf("keeper", access.list())).isEmpty();
     }
 
     @Test

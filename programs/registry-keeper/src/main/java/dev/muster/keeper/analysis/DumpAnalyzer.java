@@ -2,7 +2,7 @@
 package dev.muster.keeper.analysis;
 
 import dev.muster.host.DaemonThreads;
-import dev.muster.keeper.diagnostics.Diagnostics;
+import dev.muster.keeper.diagnostics.BundleCollector;
 import dev.muster.keeper.incident.DumpAnalysis;
 import dev.muster.keeper.incident.IncidentArchive;
 import dev.muster.keeper.memory.MemoryPolicy;
@@ -67,7 +67,7 @@ public final class DumpAnalyzer implements DumpAnalysis, AutoCloseable {
     public CompletableFuture<Optional<Report>> analyse(String bundle, Optional<String> user) {
         return CompletableFuture.supplyAsync(
                 () -> archive.open(bundle)
-                        .map(incident -> incident.folder().resolve(Diagnostics.HEAP_FILE))
+                        .map(incident -> incident.folder().resolve(BundleCollector.HEAP_FILE))
                         .filter(dump -> Files.isRegularFile(dump, LinkOption.NOFOLLOW_LINKS))
                         .map(dump -> report(dump, user)),
                 thread);

@@ -60,22 +60,22 @@ public final class Conversion {
             Ownership.SERVICES);
 
     private final Layout layout;
-    private final Report report = new Report();
+    private final ConversionReport report = new ConversionReport();
     private final List<UnitToConvert> units;
     private final Set<Path> nodeKeys;
-    private final Backups backups;
+    private final BackupPathFinder backups;
 
     private Conversion(Layout layout, String host) {
         this.layout = layout;
         units = UnitReader.read(layout, host, report);
         nodeKeys = units.stream()
                 .filter(unit -> unit.manifest().isRegistryNode())
-                .flatMap(unit -> NodeFiles.of(unit.manifest(), unit.call()).key().stream())
+                .flatMap(unit -> NodeSecretPaths.of(unit.manifest(), unit.call()).key().stream())
                 .collect(Collectors.toSet());
-        backups = new Backups(layout, this::isNodeKey, report);
+        backups = new BackupPathFinder(layout, this::isNodeKey, report);
         units.stream().filter(UnitToConvert::isBackup).forEach(backups::examine);
         units.forEach(this::examineOtherUser);
-        NodeData.examine(layout, report);
+        NodeDataDirectoryCheck.examine(layout, report);
     }
 
     /**
@@ -101,7 +101,7 @@ public final class Conversion {
         Layout layout = Layout.of(values);
         String systemdVariables = valueOrInput(values.getOrDefault("--systemd-variables", ""));
         if (arguments.get(0).equals("start")) {
-            Report report = new Report();
+            ConversionReport report = new ConversionReport();
             new StartCheck(layout, systemdVariables, report).beforeUpgrade(host);
             return report.lines();
         }
@@ -134,8 +134,8 @@ public final class Conversion {
                 own.requireSameAuthority();
             }
         }
-        new StoredUnits(layout, report).compare(units);
-        if (!isResumed && RootKeeper.lacksDefaultUser(layout.keeperData())) {
+        new UnappliedChangeCheck(layout, report).compare(units);
+        if (!isResumed && RootKeeperDetector.lacksDefaultUser(layout.keeperData())) {
             units.stream()
                     .filter(unit -> unit.manifest().hasProcess()
                             && unit.manifest().launch().user().isEmpty())

@@ -16,11 +16,16 @@ final class InaccessiblePathCheck {
 
     private final Layout layout;
     private final Predicate<Path> isNodeKey;
-    private final Backups backups;
+    private final BackupPathFinder backups;
     private final boolean hasTls;
-    private final Report report;
+    private final ConversionReport report;
 
-    InaccessiblePathCheck(Layout layout, Predicate<Path> isNodeKey, Backups backups, boolean hasTls, Report report) {
+    InaccessiblePathCheck(
+            Layout layout,
+            Predicate<Path> isNodeKey,
+            BackupPathFinder backups,
+            boolean hasTls,
+            ConversionReport report) {
         this.hasTls = hasTls;
         this.layout = layout;
         this.isNodeKey = isNodeKey;
@@ -37,7 +42,7 @@ final class InaccessiblePathCheck {
             return;
         }
         Set<String> reported = new HashSet<>();
-        NamedPaths.of(unit)
+        UnitPathFinder.of(unit)
                 .forEach((path, key) -> objection(unit, path, key)
                         .filter(reported::add)
                         .ifPresent(text -> report.problem(unit.file() + ": " + key + " names " + text + APPLY)));

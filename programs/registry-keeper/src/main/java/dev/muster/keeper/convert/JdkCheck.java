@@ -25,11 +25,11 @@ final class JdkCheck {
     private static final int MAX_OUTPUT_BYTES = 2_000;
 
     private final Layout layout;
-    private final KeeperStart start;
-    private final Report report;
+    private final KeeperStartupConfig start;
+    private final ConversionReport report;
     private final Set<List<String>> tested = new HashSet<>();
 
-    JdkCheck(Layout layout, KeeperStart start, Report report) {
+    JdkCheck(Layout layout, KeeperStartupConfig start, ConversionReport report) {
         this.layout = layout;
         this.start = start;
         this.report = report;
@@ -97,7 +97,7 @@ final class JdkCheck {
     }
 
     private String keeperPath() {
-        return start.variable("PATH").orElse(KeeperStart.SYSTEM_PATH);
+        return start.variable("PATH").orElse(KeeperStartupConfig.SYSTEM_PATH);
     }
 
     private void test(String program, String user, Optional<String> javaHome, String path) {

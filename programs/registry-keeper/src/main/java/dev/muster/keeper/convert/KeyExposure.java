@@ -61,10 +61,10 @@ public record KeyExposure(List<Path> keeperFiles, boolean keeperHasSecret, Path 
     }
 
     private List<Path> nodeFiles(List<Manifest> nodes) {
-        List<NodeFiles> all = new ArrayList<>(List.of(NodeFiles.in(nodeSettings)));
-        nodes.forEach(node -> all.add(NodeFiles.of(node, MusterCall.of(node, Optional.empty()))));
+        List<NodeSecretPaths> all = new ArrayList<>(List.of(NodeSecretPaths.in(nodeSettings)));
+        nodes.forEach(node -> all.add(NodeSecretPaths.of(node, MusterCall.of(node, Optional.empty()))));
         List<Path> files = new ArrayList<>();
-        for (NodeFiles node : all) {
+        for (NodeSecretPaths node : all) {
             node.key().ifPresent(files::add);
             node.data().ifPresent(data -> files.add(data.resolve("operator-token")));
         }

@@ -3,7 +3,7 @@ package dev.muster.keeper.convert;
 
 import dev.muster.keeper.manifest.EnvironmentFile;
 import dev.muster.keeper.manifest.Manifest;
-import dev.muster.keeper.manifest.Template;
+import dev.muster.keeper.manifest.PortPlaceholders;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ record MusterCall(Path folder, List<String> words, Map<String, String> options, 
         List<String> arguments = unit.argv().stream()
                 .dropWhile(word -> !("/" + word).endsWith("/muster"))
                 .skip(1)
-                .map(word -> Template.fill(word, Map.of()))
+                .map(word -> PortPlaceholders.fill(word, Map.of()))
                 .toList();
         List<String> words = new ArrayList<>();
         Map<String, String> options = new HashMap<>();
@@ -56,7 +56,7 @@ record MusterCall(Path folder, List<String> words, Map<String, String> options, 
                 // Ignored here: the file makes the manifest invalid, which is reported when the manifest is read.
             }
         }
-        unit.environment().forEach((name, value) -> variables.put(name, Template.fill(value, Map.of())));
+        unit.environment().forEach((name, value) -> variables.put(name, PortPlaceholders.fill(value, Map.of())));
         return variables;
     }
 

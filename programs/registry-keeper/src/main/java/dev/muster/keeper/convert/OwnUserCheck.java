@@ -15,11 +15,11 @@ import java.util.Optional;
 final class OwnUserCheck {
     private final Layout layout;
     private final UnitToConvert unit;
-    private final Report report;
+    private final ConversionReport report;
     private final String user;
     private final UserAccess access;
 
-    OwnUserCheck(Layout layout, UnitToConvert unit, Report report) {
+    OwnUserCheck(Layout layout, UnitToConvert unit, ConversionReport report) {
         this.layout = layout;
         this.unit = unit;
         this.report = report;
@@ -35,7 +35,7 @@ final class OwnUserCheck {
         }
         if (unit.isNode()) {
             call.file("config").ifPresent(file -> examine(file, UserAccess.READ));
-            NodeFiles.of(unit.manifest(), call)
+            NodeSecretPaths.of(unit.manifest(), call)
                     .data()
                     .filter(data -> !data.equals(layout.nodeData()))
                     .ifPresent(data -> report.problem(unit.file() + ": the node has its data in " + data

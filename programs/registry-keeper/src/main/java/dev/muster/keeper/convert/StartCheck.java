@@ -12,9 +12,9 @@ import java.util.regex.PatternSyntaxException;
 final class StartCheck {
     private final Layout layout;
     private final String systemdVariables;
-    private final Report report;
+    private final ConversionReport report;
 
-    StartCheck(Layout layout, String systemdVariables, Report report) {
+    StartCheck(Layout layout, String systemdVariables, ConversionReport report) {
         this.layout = layout;
         this.systemdVariables = systemdVariables;
         this.report = report;
@@ -27,12 +27,13 @@ final class StartCheck {
      */
     void beforeUpgrade(String host) {
         read().ifPresent(start -> {
-            List<String> foreign = start.isRoot() ? RootFiles.findForeign(start, layout.services()) : List.of();
+            List<String> foreign =
+                    start.isRoot() ? UnsafeRootFileFinder.findForeign(start, layout.services()) : List.of();
             foreign.forEach(finding -> report.note("warning: " + finding));
             JdkCheck jdks = new JdkCheck(layout, start, report);
             jdks.testKeeper(foreign.isEmpty() ? start.user() : layout.services());
             // Discard the problems of manifests: an invalid one concerns only its unit, and prevents no upgrade.
-            jdks.testUnits(UnitReader.read(layout, host, new Report()));
+            jdks.testUnits(UnitReader.read(layout, host, new ConversionReport()));
             jdks.noteSkippedJdks();
         });
     }
@@ -43,18 +44,18 @@ final class StartCheck {
      */
     void beforeConversion() {
         read().ifPresent(start -> {
-            RootFiles.findForeign(start, layout.services()).forEach(report::problem);
-            RootRestrictions.examine(start, layout, report);
+            UnsafeRootFileFinder.findForeign(start, layout.services()).forEach(report::problem);
+            SystemdRestrictionCheck.examine(start, layout, report);
             if (!report.hasProblems()) {
                 new JdkCheck(layout, start, report).testKeeper("root");
             }
         });
     }
 
-    private Optional<KeeperStart> read() {
+    private Optional<KeeperStartupConfig> read() {
         String reason;
         try {
-            return Optional.of(KeeperStart.read(layout, systemdVariables));
+            return Optional.of(KeeperStartupConfig.read(layout, systemdVariables));
         } catch (IOException e) {
             reason = FileProblem.text(e);
         } catch (InvalidPathException | PatternSyntaxException e) {

@@ -19,7 +19,7 @@ final class UnitReader {
     private UnitReader() {}
 
     /** Returns the units, including those that are invalid only because the host lacks something. */
-    static List<UnitToConvert> read(Layout layout, String host, Report report) {
+    static List<UnitToConvert> read(Layout layout, String host, ConversionReport report) {
         if (Files.notExists(layout.manifests(), LinkOption.NOFOLLOW_LINKS)) {
             return List.of();
         }

@@ -3,7 +3,7 @@ package dev.muster.keeper.diagnostics;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
-import dev.muster.keeper.diagnostics.Part.Outcome;
+import dev.muster.keeper.diagnostics.BundlePart.Outcome;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -41,7 +41,7 @@ final class BundleFolder {
     }
 
     /** Writes one file up to a maximum size. A failure is part of the result. */
-    Part write(String file, long maxBytes, Source source) {
+    BundlePart write(String file, long maxBytes, Source source) {
         long start = System.nanoTime();
         Path unfinished = unfinishedPath(file);
         BoundedOutput out = null;
@@ -71,22 +71,22 @@ final class BundleFolder {
     }
 
     /** Renames the {@code .part} file to its final name if {@code keep} is set, and otherwise deletes it. */
-    Part finish(String file, long bytes, boolean keep, String reason, long startNanos) {
+    BundlePart finish(String file, long bytes, boolean keep, String reason, long startNanos) {
         long millis = (System.nanoTime() - startNanos) / 1_000_000;
         try {
             if (keep) {
                 Files.move(unfinishedPath(file), folder.resolve(file), StandardCopyOption.ATOMIC_MOVE);
-                return new Part(file, reason.isEmpty() ? Outcome.KEPT : Outcome.CUT, bytes, millis, reason);
+                return new BundlePart(file, reason.isEmpty() ? Outcome.KEPT : Outcome.CUT, bytes, millis, reason);
             }
             Files.deleteIfExists(unfinishedPath(file));
         } catch (IOException e) {
-            return new Part(file, Outcome.MISSING, 0, millis, reason.isEmpty() ? message(e) : reason);
+            return new BundlePart(file, Outcome.MISSING, 0, millis, reason.isEmpty() ? message(e) : reason);
         }
-        return new Part(file, Outcome.MISSING, 0, millis, reason);
+        return new BundlePart(file, Outcome.MISSING, 0, millis, reason);
     }
 
     /** Writes the description file with all parts so far. Returns the reason if this fails, otherwise an empty text. */
-    String describe(String time, Map<String, String> facts, List<Part> parts, boolean complete) {
+    String describe(String time, Map<String, String> facts, List<BundlePart> parts, boolean complete) {
         Map<String, Object> bundle = new LinkedHashMap<>();
         bundle.put("time", time);
         bundle.put("complete", complete);
@@ -94,12 +94,12 @@ final class BundleFolder {
                 "missing",
                 parts.stream()
                         .filter(part -> part.outcome() == Outcome.MISSING)
-                        .map(Part::file)
+                        .map(BundlePart::file)
                         .toList());
         bundle.put("facts", facts);
         bundle.put("parts", parts);
-        String file = Diagnostics.DESCRIPTION;
-        Part written =
+        String file = BundleCollector.DESCRIPTION;
+        BundlePart written =
                 write(file, Long.MAX_VALUE, out -> out.write(JSON.toJson(bundle).getBytes(StandardCharsets.UTF_8)));
         return written.reason();
     }

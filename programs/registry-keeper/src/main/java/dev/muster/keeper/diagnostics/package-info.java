@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Collects the diagnostics bundle of a JVM before the keeper kills it. Start here: {@link
- * dev.muster.keeper.diagnostics.Diagnostics}.
+ * dev.muster.keeper.diagnostics.BundleCollector}.
  */
 @NullMarked
 package dev.muster.keeper.diagnostics;

@@ -45,7 +45,7 @@ final class Route {
     private final RouteTemplate template;
     private final RouteFile file;
     private final Optional<ServiceView> view;
-    private final BusyInstances busy = new BusyInstances();
+    private final SlowInstanceTracker busy = new SlowInstanceTracker();
 
     private Optional<String> acceptedText;
     private Instant confirmedAt;
@@ -100,8 +100,8 @@ final class Route {
         view.ifPresent(ServiceView::close);
     }
 
-    Routes.State state(Instant now) {
-        return new Routes.State(
+    RouteFileUpdater.State state(Instant now) {
+        return new RouteFileUpdater.State(
                 definition.name(),
                 definition.service(),
                 acceptedText.map(text -> Duration.between(confirmedAt, now)),
@@ -120,7 +120,7 @@ final class Route {
      * Whether updates of the file are deferred, because this keeper's units are not yet listed again after a lost lease
      * or a restore.
      */
-    boolean awaitsOwnInstances(Routes.Proxy proxy, Instant now) {
+    boolean awaitsOwnInstances(RouteFileUpdater.Proxy proxy, Instant now) {
         if (view.flatMap(ServiceView::current).filter(proxy::lacksOwnInstance).isEmpty()) {
             awaitsOwnUntil = null;
             return false;

@@ -2,7 +2,7 @@
 package dev.muster.keeper.edge;
 
 import dev.muster.files.DurableFile;
-import dev.muster.host.rights.ForeignFiles;
+import dev.muster.host.rights.UntrustedFiles;
 import dev.muster.keeper.disk.ChecksummedFile;
 import dev.muster.keeper.disk.DamagedFileException;
 import java.io.IOException;
@@ -73,7 +73,7 @@ final class RouteFile {
 
     /** Writes content that the proxy's check has not accepted yet. */
     void offer(String text) throws IOException {
-        ForeignFiles.replace(file, text.getBytes(StandardCharsets.UTF_8));
+        UntrustedFiles.replace(file, text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Saves the offered content as accepted. */
@@ -105,7 +105,7 @@ final class RouteFile {
         if (previous.isPresent()) {
             offer(previous.get());
         } else {
-            ForeignFiles.HOST.delete(file);
+            UntrustedFiles.HOST.delete(file);
         }
     }
 
@@ -121,7 +121,7 @@ final class RouteFile {
     private boolean contains(String text) {
         byte[] expected = text.getBytes(StandardCharsets.UTF_8);
         try {
-            return Arrays.equals(expected, ForeignFiles.HOST.read(file, expected.length + 1));
+            return Arrays.equals(expected, UntrustedFiles.HOST.read(file, expected.length + 1));
         } catch (IOException missingOrNotRegular) {
             return false;
         }

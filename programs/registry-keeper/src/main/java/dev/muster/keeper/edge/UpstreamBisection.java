@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.edge;
 
-import dev.muster.keeper.edge.Routes.Check;
+import dev.muster.keeper.edge.RouteFileUpdater.Check;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * @param id the id from the manifest key {@code release}, or else a digest of text and files
  * @param atMillis when it has last begun to serve, or has failed
  * @param text the whole manifest
- * @param files a fingerprint of each program file or directory, by path; see {@link ReleaseFiles}
+ * @param files a fingerprint of each program file or directory, by path; see {@link ReleaseFingerprints}
  * @param cause why its deployment has failed; otherwise empty
  * @param deployedBy who has last deployed it; empty if unknown
  * @param label the name that a deployment has given it; empty if there is none
@@ -51,7 +51,7 @@ public record Release(
     public static Release of(Manifest manifest, Map<String, String> files, Instant now) {
         String text = manifest.source().text();
         return new Release(
-                manifest.release().orElseGet(() -> ReleaseFiles.digest(text + new TreeMap<>(files))),
+                manifest.release().orElseGet(() -> ReleaseFingerprints.digest(text + new TreeMap<>(files))),
                 now.toEpochMilli(),
                 manifest.listing().map(Manifest.Listing::version).orElse(""),
                 text,

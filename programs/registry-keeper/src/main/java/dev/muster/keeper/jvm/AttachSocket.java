@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.jvm;
 
-import dev.muster.host.rights.ForeignFiles;
+import dev.muster.host.rights.UntrustedFiles;
 import dev.muster.host.rights.UserIds;
 import dev.muster.keeper.jvm.AttachException.Kind;
 import dev.muster.keeper.process.KillCommand;
@@ -139,7 +139,7 @@ final class AttachSocket {
         }
         signals++;
         try {
-            ForeignFiles.seenBy(process.pid()).createFor(owner(), triggerFile());
+            UntrustedFiles.seenBy(process.pid()).createFor(owner(), triggerFile());
             requested = true;
         } catch (FileAlreadyExistsException e) {
             // Another tool is attaching at the same time. Its trigger file has the same effect.
@@ -155,7 +155,7 @@ final class AttachSocket {
         }
         requested = false;
         try {
-            ForeignFiles.seenBy(process.pid()).delete(triggerFile());
+            UntrustedFiles.seenBy(process.pid()).delete(triggerFile());
         } catch (IOException e) {
             LOG.debug("cannot delete the trigger file for process {}", process.pid(), e);
         }

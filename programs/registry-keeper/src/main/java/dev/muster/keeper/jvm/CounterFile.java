@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.jvm;
 
-import dev.muster.host.rights.ForeignFiles;
+import dev.muster.host.rights.UntrustedFiles;
 import dev.muster.keeper.process.ProcessId;
 import java.io.Closeable;
 import java.io.IOException;
@@ -53,7 +53,7 @@ public final class CounterFile implements Closeable {
             }
             int size = (int) Math.min(MAX_BYTES, Files.size(JvmFiles.path(process, "root" + file.get())));
             return Optional.of(
-                    new CounterFile(ForeignFiles.seenBy(process.pid()).open(file.get()), size));
+                    new CounterFile(UntrustedFiles.seenBy(process.pid()).open(file.get()), size));
         } catch (IOException | UncheckedIOException | InvalidPathException e) {
             return Optional.empty();
         }

@@ -2,7 +2,7 @@
 package dev.muster.keeper.jvm;
 
 import dev.muster.host.ProcFiles;
-import dev.muster.host.rights.ForeignFiles;
+import dev.muster.host.rights.UntrustedFiles;
 import dev.muster.host.rights.UserIds;
 import dev.muster.keeper.process.ProcessId;
 import java.io.IOException;
@@ -74,7 +74,7 @@ public final class JvmFiles {
             throw new IOException(descriptor + " (expected: a regular file that is open for writing)");
         }
         // Reopen the file as a RandomAccessFile, because an interrupt would close a channel.
-        try (FileChannel unused = ForeignFiles.seenBy(process.pid()).open(target(process, descriptor));
+        try (FileChannel unused = UntrustedFiles.seenBy(process.pid()).open(target(process, descriptor));
                 Stream<Path> own = Files.list(Path.of("/proc/self/fd"))) {
             Path opened = own.filter(each -> hasKey(each, file.fileKey()))
                     .findFirst()

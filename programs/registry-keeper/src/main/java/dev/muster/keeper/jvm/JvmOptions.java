@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.jvm;
 
-import dev.muster.host.rights.ForeignFiles;
+import dev.muster.host.rights.UntrustedFiles;
 import dev.muster.host.rights.UserIds;
 import dev.muster.keeper.process.ProcessId;
 import java.io.IOException;
@@ -180,7 +180,7 @@ public final class JvmOptions {
         }
         if (UserIds.hasFewerRights(process.pid())) {
             Path seen = JvmFiles.target(process, JvmFiles.path(process, "cwd")).resolve(name);
-            return new String(ForeignFiles.seenBy(process.pid()).read(seen, MAX_FILE_BYTES), StandardCharsets.UTF_8);
+            return new String(UntrustedFiles.seenBy(process.pid()).read(seen, MAX_FILE_BYTES), StandardCharsets.UTF_8);
         }
         try (InputStream in = Files.newInputStream(file)) {
             return new String(in.readNBytes(MAX_FILE_BYTES), StandardCharsets.UTF_8);

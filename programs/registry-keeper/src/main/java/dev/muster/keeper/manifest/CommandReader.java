@@ -37,7 +37,7 @@ final class CommandReader {
      */
     List<String> control(Section top, String key) {
         List<String> argv = top.isText(key) ? List.of() : program(top, key);
-        argv.forEach(argument -> checkVariables(top, key, argument.replace(Template.PID, "")));
+        argv.forEach(argument -> checkVariables(top, key, argument.replace(PortPlaceholders.PID, "")));
         return argv;
     }
 
@@ -84,7 +84,7 @@ final class CommandReader {
                 .ifPresent(name -> top.addProblem("user", name + " (expected: a user of this host)"));
         List<String> before = program(top, "before");
         before.stream()
-                .flatMap(argument -> Template.unknown(argument, Set.of()).stream())
+                .flatMap(argument -> PortPlaceholders.unknown(argument, Set.of()).stream())
                 .forEach(variable -> top.addProblem(
                         "before",
                         variable + " (expected: no variable, because no process has ports yet;"
@@ -129,7 +129,7 @@ final class CommandReader {
     }
 
     void checkVariables(Section section, String key, String text) {
-        Template.unknown(text, ports)
+        PortPlaceholders.unknown(text, ports)
                 .ifPresent(unknown -> section.addProblem(
                         key,
                         unknown + " (expected: ${port.NAME} of an endpoint, or $${NAME} for a literal ${NAME};"
@@ -137,7 +137,7 @@ final class CommandReader {
     }
 
     void checkAddress(Section section, String key, String address) {
-        Template.unknownInAddress(address, ports)
+        PortPlaceholders.unknownInAddress(address, ports)
                 .ifPresent(unknown -> section.addProblem(
                         key, unknown + " (expected: ${port.NAME} of an endpoint; endpoints here: " + ports + ")"));
     }

@@ -3,7 +3,7 @@ package dev.muster.keeper.manifest;
 
 import dev.muster.config.TextFile;
 import dev.muster.config.VariableParser;
-import dev.muster.host.rights.ForeignFiles;
+import dev.muster.host.rights.UntrustedFiles;
 import dev.muster.host.rights.UserIds;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,7 +66,7 @@ public final class EnvironmentFile {
         try {
             return VariableParser.parse(
                     isConfined
-                            ? TextFile.decode(ForeignFiles.readForUnit(file, MAX_BYTES))
+                            ? TextFile.decode(UntrustedFiles.readForUnit(file, MAX_BYTES))
                             : FilePermissionCheck.read(file));
         } catch (IOException e) {
             throw new IOException(file + ": " + e.getMessage(), e);

@@ -3,8 +3,8 @@ package dev.muster.keeper.manifest;
 
 import dev.muster.config.FileProblem;
 import dev.muster.config.TextFile;
-import dev.muster.host.rights.ForeignFiles;
 import dev.muster.host.rights.ResolvedPath;
+import dev.muster.host.rights.UntrustedFiles;
 import dev.muster.host.rights.UserIds;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +36,7 @@ public final class FilePermissionCheck {
                 || ResolvedPath.withContent(file).controlByOthers().isEmpty()) {
             return TextFile.read(file);
         }
-        return TextFile.decode(ForeignFiles.readRootOnly(file, MAX_BYTES + 1)
+        return TextFile.decode(UntrustedFiles.readRootOnly(file, MAX_BYTES + 1)
                 .filter(bytes -> bytes.length <= MAX_BYTES)
                 .orElseThrow(() -> new IOException(
                         "replaced or too large (expected: a file of root with up to " + MAX_BYTES + " bytes)")));
@@ -76,7 +76,7 @@ public final class FilePermissionCheck {
             return Optional.empty();
         }
         Optional<String> control = ResolvedPath.withContent(path).controlByOthers();
-        return control.isEmpty() || ForeignFiles.readRootOnly(path, 0).isPresent()
+        return control.isEmpty() || UntrustedFiles.readRootOnly(path, 0).isPresent()
                 ? Optional.empty()
                 : Optional.of(
                         path + ": " + control.get()

@@ -141,7 +141,7 @@ public record Manifest(
     public boolean replacesEarly() {
         return !isRegistryNode()
                 && memory.restarts() > 0
-                && memory.early().orElseGet(() -> Overlap.obstacle(this).isEmpty());
+                && memory.early().orElseGet(() -> OverlapCheck.obstacle(this).isEmpty());
     }
 
     /**

@@ -2,7 +2,7 @@
 package dev.muster.keeper.manifest;
 
 import dev.muster.config.SecretFile;
-import dev.muster.config.Values;
+import dev.muster.config.ValueParsers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,7 +30,8 @@ public final class ManifestAdvice {
                 .map(ManifestAdvice::tolerance)
                 .filter(tolerance -> tolerance.compareTo(BUSY_TIME) < 0)
                 .ifPresent(tolerance -> warnings.add("alive: a server that is too busy to answer for "
-                        + Values.text(tolerance) + " is killed (expected: at least " + Values.text(BUSY_TIME)
+                        + ValueParsers.text(tolerance) + " is killed (expected: at least "
+                        + ValueParsers.text(BUSY_TIME)
                         + ", for instance timeout: 5s, failures: 3)"));
         if (manifest.memory().limitBytes().isPresent() && manifest.memoryLimit().isEmpty()) {
             warnings.add("memory.limit has no effect on a node, which bounds its own memory; remove it");

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.manifest;
 
-import dev.muster.config.document.Problems;
+import dev.muster.config.document.ProblemCollector;
 import java.util.List;
 
 /** A manifest is invalid. The message contains one line for each problem. */
@@ -12,7 +12,7 @@ public final class ManifestException extends Exception {
         super(String.join("\n", problems));
     }
 
-    static void throwIfAny(Problems problems) throws ManifestException {
+    static void throwIfAny(ProblemCollector problems) throws ManifestException {
         if (problems.count() > 0) {
             throw new ManifestException(problems.lines());
         }

@@ -2,9 +2,9 @@
 package dev.muster.keeper.manifest;
 
 import dev.muster.config.UnreadableFileException;
-import dev.muster.config.Values;
+import dev.muster.config.ValueParsers;
 import dev.muster.config.Yaml;
-import dev.muster.config.document.Problems;
+import dev.muster.config.document.ProblemCollector;
 import dev.muster.config.document.Section;
 import dev.muster.keeper.manifest.Manifest.Address;
 import dev.muster.keeper.manifest.Manifest.Listing;
@@ -75,7 +75,12 @@ final class ManifestReader {
      * @throws ManifestException if there are problems; contains all of them
      */
     static List<Manifest> read(
-            String name, String host, Optional<String> defaultUser, String text, HostFiles files, Problems problems)
+            String name,
+            String host,
+            Optional<String> defaultUser,
+            String text,
+            HostFiles files,
+            ProblemCollector problems)
             throws ManifestException {
         if (!NameRules.isName(name)) {
             problems.add("the name of the unit: " + name + " (expected: " + NameRules.NAME_EXPECTED + ")");
@@ -83,14 +88,14 @@ final class ManifestReader {
         Optional<MappingNode> root = root(text, problems);
         ManifestException.throwIfAny(problems);
         // Discard the problems of this key here, because parsing the first copy reports them.
-        int copies = copies(new Section(root.orElseThrow(), value -> value, new Problems(name)));
+        int copies = copies(new Section(root.orElseThrow(), value -> value, new ProblemCollector(name)));
         List<Manifest> all = new ArrayList<>();
         for (int copy = Math.min(1, copies); copy <= copies; copy++) {
             all.add(new ManifestReader(name, new Manifest.Source(host, text, copy), defaultUser, files)
                     .parse(root.orElseThrow(), problems));
         }
         if (copies > 1) {
-            Conflicts.between(all.get(0), all.get(1))
+            ResourceConflictCheck.between(all.get(0), all.get(1))
                     .ifPresent(shared -> problems.add(
                             "copies: they share " + shared + " (expected: port: auto, or ${copy} in that value)"));
         }
@@ -101,7 +106,7 @@ final class ManifestReader {
     /** Parses the stored manifest of a unit; empty if it has keys of a later release. */
     static Optional<Manifest> readStored(String unit, Manifest.Source source, Optional<String> defaultUser) {
         String name = source.copy() == 0 ? unit : unit.substring(0, unit.lastIndexOf('-'));
-        Problems problems = new Problems(name);
+        ProblemCollector problems = new ProblemCollector(name);
         try {
             Optional<MappingNode> root = root(source.text(), problems);
             ManifestException.throwIfAny(problems);
@@ -112,7 +117,7 @@ final class ManifestReader {
         }
     }
 
-    private Manifest parse(MappingNode root, Problems problems) throws ManifestException {
+    private Manifest parse(MappingNode root, ProblemCollector problems) throws ManifestException {
         Section top = new Section(root, this::fillVariables, problems);
         var unused = copies(top);
         // Only "muster deploy" uses this key.
@@ -126,7 +131,7 @@ final class ManifestReader {
     }
 
     private static int copies(Section top) {
-        return top.has("copies") ? top.get("copies", 1, Values.number(1, MAX_COPIES)) : 0;
+        return top.has("copies") ? top.get("copies", 1, ValueParsers.number(1, MAX_COPIES)) : 0;
     }
 
     private String fillVariables(String value) {
@@ -138,7 +143,7 @@ final class ManifestReader {
         return source.copy() == 0 ? text : text + "-" + source.copy();
     }
 
-    private static Optional<MappingNode> root(String text, Problems problems) {
+    private static Optional<MappingNode> root(String text, ProblemCollector problems) {
         try {
             Optional<MappingNode> root =
                     Yaml.read(text).filter(MappingNode.class::isInstance).map(MappingNode.class::cast);
@@ -153,7 +158,7 @@ final class ManifestReader {
     }
 
     private Manifest manifest(Section top) {
-        Kind kind = top.get("kind", Kind.SERVICE, Values.oneOf(Kind.class));
+        Kind kind = top.get("kind", Kind.SERVICE, ValueParsers.oneOf(Kind.class));
         Optional<Section> release = top.section("release");
         Optional<String> releaseId = release.map(section -> section.required("id", NameRules::name));
         Optional<Listing> listing = listing(top, releaseId.orElse(""));
@@ -179,18 +184,18 @@ final class ManifestReader {
                 commands.argv(top, "check"),
                 probes.probe(top, "ready"),
                 probes.probe(top, "alive"),
-                top.get("start", Duration.ofSeconds(90), Values.duration(NameRules.MIN_DURATION, NameRules.DAY)),
+                top.get("start", Duration.ofSeconds(90), ValueParsers.duration(NameRules.MIN_DURATION, NameRules.DAY)),
                 top.get(
                         "trial",
                         Duration.ofSeconds(top.has("ready") || top.has("alive") ? 1 : 5),
-                        Values.duration(Duration.ZERO, NameRules.DAY)),
+                        ValueParsers.duration(Duration.ZERO, NameRules.DAY)),
                 top.get(
                         "drain",
                         listing.isPresent() ? Duration.ofSeconds(2) : Duration.ZERO,
-                        Values.duration(Duration.ZERO, NameRules.DAY)),
-                top.get("grace", Duration.ofSeconds(10), Values.duration(NameRules.MIN_DURATION, NameRules.DAY)),
-                top.get("overlap", true, Values::bool),
-                top.get("keep-detached", false, Values::bool),
+                        ValueParsers.duration(Duration.ZERO, NameRules.DAY)),
+                top.get("grace", Duration.ofSeconds(10), ValueParsers.duration(NameRules.MIN_DURATION, NameRules.DAY)),
+                top.get("overlap", true, ValueParsers::bool),
+                top.get("keep-detached", false, ValueParsers::bool),
                 restart(top),
                 memory(top),
                 routes(top),
@@ -261,7 +266,7 @@ final class ManifestReader {
                     numbered(section.get("id", name, NameRules::nonEmpty)),
                     section.get("zone", "", Function.identity()),
                     section.get("version", defaultVersion, Function.identity()),
-                    section.get("weight", DEFAULT_WEIGHT, Values.number(1, MAX_WEIGHT)),
+                    section.get("weight", DEFAULT_WEIGHT, ValueParsers.number(1, MAX_WEIGHT)),
                     Map.copyOf(section.map("metadata")),
                     endpoints(section));
             section.reportUnknownKeys();
@@ -351,17 +356,17 @@ final class ManifestReader {
                             section.get(
                                     "backoff",
                                     defaultValue.backoff(),
-                                    Values.duration(NameRules.MIN_DURATION, NameRules.DAY)),
+                                    ValueParsers.duration(NameRules.MIN_DURATION, NameRules.DAY)),
                             section.get(
                                     "most",
                                     defaultValue.most(),
-                                    Values.duration(NameRules.MIN_DURATION, NameRules.DAY)),
-                            section.get("budget", defaultValue.budget(), Values.number(0, 1_000)),
+                                    ValueParsers.duration(NameRules.MIN_DURATION, NameRules.DAY)),
+                            section.get("budget", defaultValue.budget(), ValueParsers.number(0, 1_000)),
                             section.get(
                                     "window",
                                     defaultValue.window(),
-                                    Values.duration(Duration.ofSeconds(1), NameRules.DAY)),
-                            section.get("recycle", defaultValue.recycle(), Values::bool));
+                                    ValueParsers.duration(Duration.ofSeconds(1), NameRules.DAY)),
+                            section.get("recycle", defaultValue.recycle(), ValueParsers::bool));
                     section.reportUnknownKeys();
                     return restart;
                 })
@@ -373,11 +378,11 @@ final class ManifestReader {
         return top.section("memory")
                 .map(section -> {
                     Memory memory = new Memory(
-                            section.get("growth", defaultValue.growthPercent(), Values.number(1, 100)),
-                            section.find("cap", Values.size(64L << 10, 1L << 40)),
-                            section.get("restarts", defaultValue.restarts(), Values.number(0, 100)),
-                            section.find("early", Values::bool),
-                            section.find("limit", Values.size(1L << 20, 1L << 44)));
+                            section.get("growth", defaultValue.growthPercent(), ValueParsers.number(1, 100)),
+                            section.find("cap", ValueParsers.size(64L << 10, 1L << 40)),
+                            section.get("restarts", defaultValue.restarts(), ValueParsers.number(0, 100)),
+                            section.find("early", ValueParsers::bool),
+                            section.find("limit", ValueParsers.size(1L << 20, 1L << 44)));
                     section.reportUnknownKeys();
                     return memory;
                 })

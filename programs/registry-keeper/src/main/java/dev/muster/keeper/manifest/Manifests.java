@@ -4,8 +4,8 @@ package dev.muster.keeper.manifest;
 import dev.muster.config.FileProblem;
 import dev.muster.config.TextFile;
 import dev.muster.config.UnreadableFileException;
-import dev.muster.config.document.Problems;
-import dev.muster.host.rights.ForeignFiles;
+import dev.muster.config.document.ProblemCollector;
+import dev.muster.host.rights.UntrustedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,7 +89,7 @@ public record Manifests(
                 invalid.put(name, misnamed.remove(name) + " [" + name + "]");
             } else if (name.endsWith(ENDING) || file.equals(place)) {
                 String unit = unit(name);
-                Problems problems = new Problems(name);
+                ProblemCollector problems = new ProblemCollector(name);
                 try {
                     String text = texts.get(unit);
                     List<Manifest> all = text == null
@@ -118,7 +118,7 @@ public record Manifests(
         Path file = folder.resolve(manifest.name() + ENDING);
         try {
             return Files.size(file) > MAX_FILE_BYTES
-                    || !TextFile.decode(ForeignFiles.HOST.read(file, (int) MAX_FILE_BYTES))
+                    || !TextFile.decode(UntrustedFiles.HOST.read(file, (int) MAX_FILE_BYTES))
                             .equals(manifest.source().text());
         } catch (IOException unreadable) {
             return false;
@@ -131,7 +131,7 @@ public record Manifests(
         try {
             return Files.size(file) > MAX_FILE_BYTES
                     ? Optional.empty()
-                    : Optional.of(TextFile.decode(ForeignFiles.HOST.read(file, (int) MAX_FILE_BYTES)));
+                    : Optional.of(TextFile.decode(UntrustedFiles.HOST.read(file, (int) MAX_FILE_BYTES)));
         } catch (IOException unreadable) {
             return Optional.empty();
         }
@@ -170,7 +170,12 @@ public record Manifests(
     }
 
     private static List<Manifest> readManifest(
-            String unit, String host, Optional<String> defaultUser, Path file, HostFiles hostFiles, Problems problems)
+            String unit,
+            String host,
+            Optional<String> defaultUser,
+            Path file,
+            HostFiles hostFiles,
+            ProblemCollector problems)
             throws ManifestException {
         try {
             FilePermissionCheck.problem(file).ifPresent(problems::add);

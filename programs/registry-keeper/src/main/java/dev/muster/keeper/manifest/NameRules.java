@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.manifest;
 
-import dev.muster.config.Values;
+import dev.muster.config.ValueParsers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
@@ -61,6 +61,6 @@ public final class NameRules {
     }
 
     static int port(String text) {
-        return Values.number(1, MAX_PORT).apply(text);
+        return ValueParsers.number(1, MAX_PORT).apply(text);
     }
 }

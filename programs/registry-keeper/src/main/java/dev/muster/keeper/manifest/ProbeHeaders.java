@@ -73,7 +73,7 @@ public record ProbeHeaders(Map<String, String> values) {
     /** The headers to send to a process with these ports. */
     public Map<String, String> withPorts(Map<String, Integer> ports) {
         Map<String, String> filled = new TreeMap<>(values);
-        filled.replaceAll((name, value) -> Template.fill(value, ports));
+        filled.replaceAll((name, value) -> PortPlaceholders.fill(value, ports));
         return filled;
     }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.manifest;
 
-import dev.muster.config.Values;
+import dev.muster.config.ValueParsers;
 import dev.muster.config.check.FailureThreshold;
 import dev.muster.config.document.Section;
 import dev.muster.keeper.manifest.Manifest.Probe;
@@ -31,9 +31,9 @@ final class ProbeReader {
                     .toList();
             FailureThreshold threshold = section.get("failures", FailureThreshold.DEFAULT, FailureThreshold::parse);
             Duration every = section.get(
-                    "every", Duration.ofMillis(500), Values.duration(NameRules.MIN_DURATION, NameRules.DAY));
+                    "every", Duration.ofMillis(500), ValueParsers.duration(NameRules.MIN_DURATION, NameRules.DAY));
             Duration timeout = section.get(
-                    "timeout", Duration.ofSeconds(1), Values.duration(NameRules.MIN_DURATION, NameRules.DAY));
+                    "timeout", Duration.ofSeconds(1), ValueParsers.duration(NameRules.MIN_DURATION, NameRules.DAY));
             if (section.has("headers") && !section.has("http")) {
                 section.addProblem("headers", "not possible here (expected: only in a probe with http)");
             }

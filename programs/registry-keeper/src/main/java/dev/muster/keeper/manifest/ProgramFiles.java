@@ -69,10 +69,10 @@ public final class ProgramFiles {
 
     /** An argument itself, the value of {@code --name=value}, and the entries of a class path. */
     private static Stream<String> possiblePaths(String argument) {
-        if (Template.hasPort(argument)) {
+        if (PortPlaceholders.hasPort(argument)) {
             return Stream.empty();
         }
-        String text = Template.fill(argument, Map.of());
+        String text = PortPlaceholders.fill(argument, Map.of());
         return Stream.concat(Stream.of(text), Stream.of(text.split("[=:]", -1))).distinct();
     }
 

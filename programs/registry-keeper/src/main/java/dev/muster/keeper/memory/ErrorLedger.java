@@ -181,10 +181,10 @@ final class ErrorLedger {
     }
 
     /** Returns and clears the reported errors. */
-    synchronized Observation take(Supplier<JvmFacts> facts, boolean sizesRefused) {
+    synchronized MemoryWatchResult take(Supplier<JvmFacts> facts, boolean sizesRefused) {
         List<MemoryError> taken = errors.isEmpty() ? List.of() : List.copyOf(errors.values());
         errors.clear();
-        return new Observation(facts.get(), taken, mark, sizesRefused);
+        return new MemoryWatchResult(facts.get(), taken, mark, sizesRefused);
     }
 
     private void report(MemoryErrorKind kind, Instant thrownAt, Optional<ErrorSite> otherSite, String evidence) {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.memory;
 
+import dev.muster.keeper.diagnostics.BundleCollector;
 import dev.muster.keeper.diagnostics.DiagnosedProcess;
-import dev.muster.keeper.diagnostics.Diagnostics;
 import dev.muster.keeper.diagnostics.JvmConsole;
 import dev.muster.keeper.heap.ClassHistogram;
 import dev.muster.keeper.incident.IncidentArchive;
@@ -87,8 +87,8 @@ public record MemoryErrorBundle(
                 secrets);
         IncidentArchive.Draft draft = archive.create(unit, name);
         try {
-            new Diagnostics(context.clock(), System::nanoTime).collect(draft.folder(), target, archive::refusal);
-            return largestClasses(draft.folder().resolve(Diagnostics.HISTOGRAM))
+            new BundleCollector(context.clock(), System::nanoTime).collect(draft.folder(), target, archive::refusal);
+            return largestClasses(draft.folder().resolve(BundleCollector.HISTOGRAM))
                     .or(() -> watched.flatMap(found -> found.leaks().largestClasses()))
                     .orElse("");
         } finally {

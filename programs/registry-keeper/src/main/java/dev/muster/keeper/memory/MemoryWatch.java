@@ -122,7 +122,7 @@ public final class MemoryWatch implements AutoCloseable {
     }
 
     /** Returns and clears the errors since the previous observation. Does no I/O. */
-    public Observation poll() {
+    public MemoryWatchResult poll() {
         return take(false);
     }
 
@@ -132,7 +132,7 @@ public final class MemoryWatch implements AutoCloseable {
     }
 
     /** Like {@link #poll}, for a process that hangs. Reads log and counters now, and does not wait for the JVM. */
-    public Observation examineHang() {
+    public MemoryWatchResult examineHang() {
         if (currentHeap().isPresent()) {
             examine(LoggedError::explainsHang, "in the log of a JVM that hangs");
         }
@@ -143,7 +143,7 @@ public final class MemoryWatch implements AutoCloseable {
      * Returns the memory errors after the unit's process has exited, including logged errors that explain the exit.
      * Reads log and performance counters now.
      */
-    public Observation examineExit(Exit exit) {
+    public MemoryWatchResult examineExit(Exit exit) {
         boolean watched = jvm.isPresent();
         if (!watched && !expectsJvm()) {
             return poll();
@@ -185,11 +185,11 @@ public final class MemoryWatch implements AutoCloseable {
         thread.interrupt();
     }
 
-    private Observation take(boolean sizesRefused) {
-        Observation taken = ledger.take(this::facts, sizesRefused);
+    private MemoryWatchResult take(boolean sizesRefused) {
+        MemoryWatchResult taken = ledger.take(this::facts, sizesRefused);
         return taken.errors().isEmpty()
                 ? taken
-                : new Observation(
+                : new MemoryWatchResult(
                         taken.jvm(),
                         taken.errors().stream().map(this::withTrend).toList(),
                         taken.mark(),

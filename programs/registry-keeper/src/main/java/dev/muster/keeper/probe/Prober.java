@@ -10,7 +10,7 @@ import dev.muster.host.probe.ProbeRequest.Protocol;
 import dev.muster.host.probe.ProbeRequest.Sender;
 import dev.muster.host.probe.ProbeTls;
 import dev.muster.keeper.manifest.Manifest.Target;
-import dev.muster.keeper.manifest.Template;
+import dev.muster.keeper.manifest.PortPlaceholders;
 import java.io.File;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -117,12 +117,13 @@ public final class Prober implements AutoCloseable {
     private ProbeOutcome outcome(Target target, Map<String, Integer> ports, Consumer<ProcessBuilder> setup)
             throws IOException, InterruptedException, ExecutionException {
         if (target instanceof Target.Tcp tcp) {
-            int port = Integer.parseInt(Template.fill(tcp.port(), ports));
+            int port = Integer.parseInt(PortPlaceholders.fill(tcp.port(), ports));
             return ask(new ProbeRequest(Sender.KEEPER, Protocol.TCP, "", "", null), host(tcp.host(), port), port);
         }
         if (target instanceof Target.Http http) {
             // Unlike URI, URL finds a host that has an underscore.
-            URL url = URI.create(URI.create(Template.fill(http.url(), ports)).toASCIIString())
+            URL url = URI.create(
+                            URI.create(PortPlaceholders.fill(http.url(), ports)).toASCIIString())
                     .toURL();
             int port = url.getPort() < 0 ? url.getDefaultPort() : url.getPort();
             String authority = url.getHost() + (port == url.getDefaultPort() ? "" : ":" + port);
@@ -133,7 +134,7 @@ public final class Prober implements AutoCloseable {
                     new ProbeRequest(Sender.KEEPER, Protocol.HTTP, authority, path, tls, headers), url.getHost(), port);
         }
         if (target instanceof Target.Grpc grpc) {
-            int port = Integer.parseInt(Template.fill(grpc.port(), ports));
+            int port = Integer.parseInt(PortPlaceholders.fill(grpc.port(), ports));
             String host = host(grpc.host(), port);
             String authority = (host.indexOf(':') < 0 || host.startsWith("[") ? host : "[" + host + "]") + ":" + port;
             return ask(new ProbeRequest(Sender.KEEPER, Protocol.GRPC, authority, grpc.service(), null), host, port);
@@ -141,7 +142,7 @@ public final class Prober implements AutoCloseable {
         return execute(
                 ((Target.Exec) target)
                         .argv().stream()
-                                .map(argument -> Template.fill(argument, ports))
+                                .map(argument -> PortPlaceholders.fill(argument, ports))
                                 .toList(),
                 setup);
     }

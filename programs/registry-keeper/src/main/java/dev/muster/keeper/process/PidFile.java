@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.process;
 
-import dev.muster.host.rights.ForeignFiles;
+import dev.muster.host.rights.UntrustedFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -51,7 +51,7 @@ public record PidFile(Path path, Processes processes, UnitUser user) {
     /** The first line of the file, or an empty string if it is unreadable. PostgreSQL writes further lines. */
     private String content() {
         try {
-            return new String(ForeignFiles.HOST.read(path, MAX_BYTES), StandardCharsets.ISO_8859_1)
+            return new String(UntrustedFiles.HOST.read(path, MAX_BYTES), StandardCharsets.ISO_8859_1)
                     .strip()
                     .lines()
                     .findFirst()

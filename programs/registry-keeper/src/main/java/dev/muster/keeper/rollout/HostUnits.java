@@ -7,7 +7,7 @@ import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Manifests;
 import dev.muster.keeper.manifest.RunningManifest;
 import dev.muster.keeper.unit.Unit;
-import dev.muster.keeper.unit.UnitInstances;
+import dev.muster.keeper.unit.UnitInstanceRegistrar;
 import dev.muster.keeper.unit.context.KeeperContext;
 import dev.muster.keeper.unit.lifecycle.ManifestOrigin;
 import dev.muster.keeper.unit.probing.ProbeReport;
@@ -142,7 +142,7 @@ public final class HostUnits implements AutoCloseable {
         String text = last.name() + ".yaml is invalid, so the unit "
                 + (unit.isPresent() ? "keeps its last good manifest" : "is not supervised")
                 + "; see 'muster keeper ps', correct the file, and run 'muster keeper apply'";
-        context.recordIncident(new UnitInstances(last, registry, context, false)
+        context.recordIncident(new UnitInstanceRegistrar(last, registry, context, false)
                 .incident(IncidentType.MANIFEST_INVALID, name + ".manifest", text));
     }
 

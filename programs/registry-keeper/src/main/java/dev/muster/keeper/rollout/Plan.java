@@ -2,9 +2,9 @@
 package dev.muster.keeper.rollout;
 
 import dev.muster.host.control.RefusalException;
-import dev.muster.keeper.manifest.Conflicts;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Manifests;
+import dev.muster.keeper.manifest.ResourceConflictCheck;
 import dev.muster.keeper.unit.Unit;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -78,7 +78,7 @@ public record Plan(List<PlannedChange> changes, List<String> remarks) {
                         .flatMap(other -> other.deployer().stream())
                         .forEach(other -> checkNoConflict(units, manifest, other.deployed()));
                 for (Manifest other : List.copyOf(removals.keySet())) {
-                    Conflicts.between(manifest, other).ifPresent(shared -> {
+                    ResourceConflictCheck.between(manifest, other).ifPresent(shared -> {
                         removals.remove(other);
                         changes.add(PlannedChange.removal(other.unit(), manifest.unit() + " needs " + shared));
                     });
@@ -118,7 +118,7 @@ public record Plan(List<PlannedChange> changes, List<String> remarks) {
         }
         return unit.filter(Unit::isReady).isPresent()
                         || removed.stream()
-                                .anyMatch(other -> Conflicts.between(target.manifest(), other)
+                                .anyMatch(other -> ResourceConflictCheck.between(target.manifest(), other)
                                         .isPresent())
                 ? Turn.SERVING
                 : Turn.NOT_SERVING;
@@ -164,9 +164,9 @@ public record Plan(List<PlannedChange> changes, List<String> remarks) {
                 || !other.hasProcess()
                 || units.find(other.unit()).filter(unit -> !unit.isWanted()).isPresent()
                 || units.find(manifest.unit())
-                        .flatMap(unit -> Conflicts.between(unit.manifest(), other))
+                        .flatMap(unit -> ResourceConflictCheck.between(unit.manifest(), other))
                         .isPresent();
-        Optional<String> shared = isHarmless ? Optional.empty() : Conflicts.between(manifest, other);
+        Optional<String> shared = isHarmless ? Optional.empty() : ResourceConflictCheck.between(manifest, other);
         if (shared.isPresent()) {
             throw new RefusalException(manifest.unit() + " and " + other.unit() + " both have " + shared.get()
                     + " (expected: one unit for it; change and replace " + other.unit()

@@ -3,7 +3,7 @@ package dev.muster.keeper.rollout;
 
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.ManifestDifference;
-import dev.muster.keeper.manifest.Overlap;
+import dev.muster.keeper.manifest.OverlapCheck;
 import dev.muster.keeper.manifest.RunningManifest;
 import dev.muster.keeper.unit.Unit;
 import dev.muster.keeper.unit.UnitDeployer;
@@ -72,7 +72,7 @@ public record PlannedChange(String unit, Verb verb, Optional<Target> target, Str
         if (needsProcess && unit.isWanted()) {
             String way = unit.isDown()
                     ? "no process runs"
-                    : Overlap.obstacle(present, next)
+                    : OverlapCheck.obstacle(present, next)
                             .map(obstacle -> "stops the process first, because " + obstacle)
                             .orElse("overlaps with the old process");
             return new PlannedChange(unit.unit(), Verb.REPLACE, Optional.of(target), way, differences);

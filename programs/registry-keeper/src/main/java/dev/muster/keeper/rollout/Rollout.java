@@ -55,7 +55,7 @@ public final class Rollout {
 
     private final DeployedUnits deployed = new DeployedUnits();
     private final List<String> succeeded = new ArrayList<>();
-    private final List<Outcome> outcomes = new ArrayList<>();
+    private final List<DeploymentOutcome> outcomes = new ArrayList<>();
 
     private Optional<String> setback = Optional.empty();
     private RolloutStep step = new Pending();
@@ -140,7 +140,7 @@ public final class Rollout {
         return step instanceof Failed failed ? failed.logHint() : Optional.empty();
     }
 
-    void moveOutcomesTo(List<Outcome> receiver) {
+    void moveOutcomesTo(List<DeploymentOutcome> receiver) {
         receiver.addAll(outcomes);
         outcomes.clear();
     }
@@ -373,7 +373,7 @@ public final class Rollout {
             say(deployer.progress());
             return deploying;
         }
-        outcomes.add(new Outcome(
+        outcomes.add(new DeploymentOutcome(
                 target().manifest(), Optional.of(deployer.progress()).filter(failure -> !deployer.hasSucceeded())));
         if (deployer.hasSucceeded()) {
             deployed.add(unit);

@@ -26,7 +26,7 @@ public final class RolloutCoordinator {
     private static final int REMEMBERED = 16;
 
     private final HostUnits units;
-    private final Startup startup;
+    private final StartupManifestLoader startup;
     private final Supplier<CompletableFuture<?>> leaveRegistry;
     private final Map<String, Rollout> rollouts = new LinkedHashMap<>();
 
@@ -41,7 +41,8 @@ public final class RolloutCoordinator {
      * {@code leaveRegistry} deregisters the keeper during a {@link Shutdown}; its future must complete within a bounded
      * time.
      */
-    public RolloutCoordinator(HostUnits units, Startup startup, Supplier<CompletableFuture<?>> leaveRegistry) {
+    public RolloutCoordinator(
+            HostUnits units, StartupManifestLoader startup, Supplier<CompletableFuture<?>> leaveRegistry) {
         this.units = units;
         this.startup = startup;
         this.leaveRegistry = leaveRegistry;
@@ -82,8 +83,8 @@ public final class RolloutCoordinator {
     }
 
     /** Returns the outcomes of the unit deployments that have ended since the last call. */
-    public List<Outcome> takeOutcomes() {
-        List<Outcome> outcomes = new ArrayList<>();
+    public List<DeploymentOutcome> takeOutcomes() {
+        List<DeploymentOutcome> outcomes = new ArrayList<>();
         rollouts.values().forEach(rollout -> rollout.moveOutcomesTo(outcomes));
         return outcomes;
     }

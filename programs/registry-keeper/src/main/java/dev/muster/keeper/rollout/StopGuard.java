@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.rollout;
 
-import dev.muster.config.Values;
+import dev.muster.config.ValueParsers;
 import dev.muster.keeper.manifest.Manifest;
-import dev.muster.keeper.manifest.Overlap;
+import dev.muster.keeper.manifest.OverlapCheck;
 import dev.muster.keeper.unit.Unit;
 import dev.muster.keeper.unit.UnitDeployer;
 import dev.muster.keeper.unit.deployment.RegistrationPropagation;
@@ -48,7 +48,7 @@ final class StopGuard {
     StopGuard(HostUnits units, Unit unit, Optional<Manifest> next, Instant now) {
         this.units = units;
         this.unit = unit;
-        this.overlaps = next.filter(manifest -> Overlap.obstacle(
+        this.overlaps = next.filter(manifest -> OverlapCheck.obstacle(
                                 unit.deployer().orElseThrow().deployed(), manifest)
                         .isEmpty())
                 .isPresent();
@@ -80,8 +80,8 @@ final class StopGuard {
         if (pending.isPresent()) {
             return !now.isAfter(deadline)
                     ? new Undecided()
-                    : new Refused(pending.get().text() + " gave no confirmation within " + Values.text(REGISTRY_TIMEOUT)
-                            + ", so callers would not learn of a change");
+                    : new Refused(pending.get().text() + " gave no confirmation within "
+                            + ValueParsers.text(REGISTRY_TIMEOUT) + ", so callers would not learn of a change");
         }
         if (!check.isDone()) {
             return new Undecided();

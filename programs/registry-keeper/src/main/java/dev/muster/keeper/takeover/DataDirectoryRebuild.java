@@ -2,7 +2,7 @@
 package dev.muster.keeper.takeover;
 
 import dev.muster.files.DurableFile;
-import dev.muster.host.rights.ForeignFiles;
+import dev.muster.host.rights.UntrustedFiles;
 import dev.muster.keeper.disk.ChecksummedFile;
 import dev.muster.keeper.disk.TextChecksum;
 import dev.muster.keeper.incident.IncidentArchive;
@@ -149,8 +149,8 @@ final class DataDirectoryRebuild {
         boolean isDefined = file.isPresent()
                 || invalidFiles.contains(unit)
                 || invalidFiles.contains(unit.replaceFirst("-[0-9]+$", ""));
-        Optional<CheckedState> state =
-                verified(bytes.get()).flatMap(json -> new StateCheck(file, isOfUser, processes, now).check(json));
+        Optional<CheckedState> state = verified(bytes.get())
+                .flatMap(json -> new UnitStateSanitizer(file, isOfUser, processes, now).check(json));
         if (!isDefined && state.filter(CheckedState::hasProcess).isEmpty()) {
             // Drop the state, because a later unit with that name would inherit it.
             LOG.warn("the takeover drops the state of {}, which has no manifest and no process", unit);
@@ -206,7 +206,7 @@ final class DataDirectoryRebuild {
 
     private static boolean hasContent(Path file, byte[] content) {
         try {
-            return Arrays.equals(content, ForeignFiles.readForUnit(file, content.length + 1));
+            return Arrays.equals(content, UntrustedFiles.readForUnit(file, content.length + 1));
         } catch (IOException missingOrRedirected) {
             return false;
         }

@@ -8,7 +8,7 @@
  * change its entries, so checks have no race. State goes into new files; logs and bundles are renamed. The marker is
  * outside, because the user could delete one inside.
  *
- * <p>{@code StateCheck} builds the state of each unit anew, because its file may be forged.
+ * <p>{@code UnitStateSanitizer} builds the state of each unit anew, because its file may be forged.
  */
 @NullMarked
 package dev.muster.keeper.takeover;

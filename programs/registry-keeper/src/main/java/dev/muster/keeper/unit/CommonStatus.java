@@ -4,7 +4,7 @@ package dev.muster.keeper.unit;
 import dev.muster.host.control.UnitPhase;
 import dev.muster.host.control.UnitStatus;
 import dev.muster.host.control.UnitStatusBuilder;
-import dev.muster.keeper.edge.Routes;
+import dev.muster.keeper.edge.RouteFileUpdater;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.process.ProcessId;
 import dev.muster.keeper.unit.lifecycle.Phase;
@@ -30,12 +30,12 @@ final class CommonStatus {
             Instant since,
             Map<String, Integer> ports,
             String listing,
-            List<Routes.State> routes,
+            List<RouteFileUpdater.State> routes,
             Instant now) {
         String phase = record.gaveUp() && record.phase() == Phase.DOWN ? UnitPhase.GAVE_UP : text(record.phase());
         String note = Stream.concat(
                         Stream.of(Optional.ofNullable(record.cause()).orElse(""), listing),
-                        routes.stream().map(Routes.State::problem))
+                        routes.stream().map(RouteFileUpdater.State::problem))
                 .filter(part -> !part.isEmpty())
                 .distinct()
                 .collect(Collectors.joining("; "));

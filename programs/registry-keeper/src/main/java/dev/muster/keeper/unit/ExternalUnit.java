@@ -47,7 +47,7 @@ final class ExternalUnit implements Unit {
     private final Manifest manifest;
     private final KeeperContext context;
     private final UnitFile file;
-    private final UnitInstances instances;
+    private final UnitInstanceRegistrar instances;
     private final Map<String, Integer> ports;
     private final Manifest.Probe probe;
     private final PeriodicProbe periodic;
@@ -63,7 +63,7 @@ final class ExternalUnit implements Unit {
         this.manifest = manifest;
         this.context = context;
         this.file = UnitFile.open(context.data().resolve("units"), manifest.unit());
-        this.instances = new UnitInstances(manifest, registry, context, false);
+        this.instances = new UnitInstanceRegistrar(manifest, registry, context, false);
         this.ports = new UnitPorts(manifest, context.ports()).allocate(Map.of(), true);
         this.probe = manifest.ready().orElseThrow();
         this.periodic = new PeriodicProbe(probe, context.loop());

@@ -7,7 +7,7 @@ import dev.muster.keeper.memory.LogExcerpt;
 import dev.muster.keeper.memory.LogPosition;
 import dev.muster.keeper.memory.MemoryErrorBundle;
 import dev.muster.keeper.memory.MemoryWatch;
-import dev.muster.keeper.memory.Observation;
+import dev.muster.keeper.memory.MemoryWatchResult;
 import dev.muster.keeper.process.Exit;
 import dev.muster.keeper.process.OpenConnections;
 import dev.muster.keeper.process.ProcessId;
@@ -249,7 +249,7 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
         }
     }
 
-    private void report(Function<MemoryWatch, Observation> look) {
+    private void report(Function<MemoryWatch, MemoryWatchResult> look) {
         machine.observed(process, look.apply(watch()), now());
     }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit;
 
-import dev.muster.config.Values;
+import dev.muster.config.ValueParsers;
 import dev.muster.host.control.UnitStatus;
 import dev.muster.host.control.UnitStatusBuilder;
 import dev.muster.keeper.manifest.Manifest;
@@ -34,7 +34,7 @@ final class ProcessStatus {
         boolean runs = serving.phase() != Phase.DOWN;
         status.end(
                 !runs && serving.hasExceededGrace()
-                        ? "it did not end within its grace of " + Values.text(loaded.grace()) + " and was killed"
+                        ? "it did not end within its grace of " + ValueParsers.text(loaded.grace()) + " and was killed"
                         : "");
         status.changed(runs
                 && machine.deployments().running().isEmpty()

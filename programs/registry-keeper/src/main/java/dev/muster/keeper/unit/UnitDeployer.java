@@ -3,7 +3,7 @@ package dev.muster.keeper.unit;
 
 import dev.muster.config.FileProblem;
 import dev.muster.keeper.manifest.Manifest;
-import dev.muster.keeper.manifest.Template;
+import dev.muster.keeper.manifest.PortPlaceholders;
 import dev.muster.keeper.memory.LogExcerpt;
 import dev.muster.keeper.unit.context.KeeperContext;
 import dev.muster.keeper.unit.context.UnitSecrets;
@@ -143,7 +143,7 @@ public final class UnitDeployer {
      */
     public CompletableFuture<Optional<String>> check(Manifest target) {
         if (target.check().isEmpty()
-                || target.check().stream().anyMatch(Template::hasPort)
+                || target.check().stream().anyMatch(PortPlaceholders::hasPort)
                 || !target.launch().before().isEmpty()
                 || !target.routes().equals(deployed().routes())) {
             return CompletableFuture.completedFuture(Optional.empty());

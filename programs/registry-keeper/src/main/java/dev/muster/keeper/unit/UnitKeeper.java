@@ -86,7 +86,7 @@ final class UnitKeeper implements Unit {
         this.machine = new UnitStateMachine(
                 manifest,
                 origin,
-                EarlierUnitFile.complete(file.content(), manifest, context),
+                LegacyUnitFileUpgrader.complete(file.content(), manifest, context),
                 new HostFacts(
                         host.bootId(),
                         hostBytes,
@@ -143,7 +143,7 @@ final class UnitKeeper implements Unit {
         ProcessRecord second = stored.second();
         if (second != null && stored.lifecycle() == null) {
             ProcessRecord surplus = (second.slot() == 1) == machine.hasSecondId() ? stored.serving() : second;
-            new UnitInstances(manifest(), registry, context, !machine.hasSecondId()).takeOverSecond(surplus);
+            new UnitInstanceRegistrar(manifest(), registry, context, !machine.hasSecondId()).takeOverSecond(surplus);
         }
     }
 
@@ -418,7 +418,7 @@ final class UnitKeeper implements Unit {
     }
 
     private void execute(Step step, UnitProcess process) {
-        UnitInstances instances = instances(process);
+        UnitInstanceRegistrar instances = instances(process);
         switch (step) {
             case START -> launch(process);
             case LIST_UP -> instances.register(process.toRecord(), InstanceStatus.UP);
@@ -537,8 +537,8 @@ final class UnitKeeper implements Unit {
                 process, each -> new ProcessObserver(each, machine, secrets, context, this::act));
     }
 
-    private UnitInstances instances(UnitProcess process) {
-        return new UnitInstances(process.manifest(), registry, context, machine.hasSecondId());
+    private UnitInstanceRegistrar instances(UnitProcess process) {
+        return new UnitInstanceRegistrar(process.manifest(), registry, context, machine.hasSecondId());
     }
 
     private Instant now() {

@@ -6,7 +6,7 @@ import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.ServiceView;
 import dev.muster.config.FileProblem;
 import dev.muster.keeper.edge.Readiness;
-import dev.muster.keeper.edge.Routes;
+import dev.muster.keeper.edge.RouteFileUpdater;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.unit.context.KeeperContext;
 import dev.muster.keeper.unit.lifecycle.Phase;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Maintains the routes of a unit that is a proxy, as its active manifest defines them. Confined to the keeper's event
  * loop.
  */
-final class UnitRoutes implements Routes.Proxy, AutoCloseable {
+final class UnitRoutes implements RouteFileUpdater.Proxy, AutoCloseable {
     private static final Duration OPEN_RETRY = Duration.ofSeconds(5);
 
     private final UnitStateMachine machine;
@@ -39,7 +39,7 @@ final class UnitRoutes implements Routes.Proxy, AutoCloseable {
     private final Supplier<UnitPrograms> activePrograms;
     private final Consumer<String> onRejection;
     private List<Manifest.Route> definitions;
-    private Routes routes;
+    private RouteFileUpdater routes;
     private boolean isStale;
 
     /**
@@ -97,15 +97,15 @@ final class UnitRoutes implements Routes.Proxy, AutoCloseable {
         return manifest.routes().isEmpty() || (manifest.routes().equals(definitions) && routes.areWritten());
     }
 
-    List<Routes.State> states() {
+    List<RouteFileUpdater.State> states() {
         return problem.map(text -> definitions.stream()
-                        .map(route -> new Routes.State(route.name(), route.service(), Optional.empty(), text))
+                        .map(route -> new RouteFileUpdater.State(route.name(), route.service(), Optional.empty(), text))
                         .toList())
                 .orElseGet(routes::states);
     }
 
     private void reopen(List<Manifest.Route> wanted) {
-        Routes former = routes;
+        RouteFileUpdater former = routes;
         isStale = false;
         definitions = wanted;
         try {
@@ -123,7 +123,7 @@ final class UnitRoutes implements Routes.Proxy, AutoCloseable {
         }
     }
 
-    private Routes open() throws IOException {
+    private RouteFileUpdater open() throws IOException {
         String unit = machine.activeManifest().unit();
         Path copies = context.data().resolve("routes").resolve(unit);
         if (!definitions.isEmpty()) {
@@ -131,7 +131,7 @@ final class UnitRoutes implements Routes.Proxy, AutoCloseable {
         }
         List<ServiceView> views = new ArrayList<>();
         try {
-            Routes opened = new Routes(
+            RouteFileUpdater opened = new RouteFileUpdater(
                     definitions,
                     copies,
                     route -> {
@@ -152,7 +152,7 @@ final class UnitRoutes implements Routes.Proxy, AutoCloseable {
     }
 
     @Override
-    public Routes.Check check() {
+    public RouteFileUpdater.Check check() {
         return Objects.requireNonNull(programs).check();
     }
 

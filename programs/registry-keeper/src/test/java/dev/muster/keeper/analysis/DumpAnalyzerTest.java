@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.Gson;
 import dev.muster.heap.HolderSearch;
-import dev.muster.keeper.diagnostics.Diagnostics;
+import dev.muster.keeper.diagnostics.BundleCollector;
 import dev.muster.keeper.incident.ArchiveBounds;
 import dev.muster.keeper.incident.DumpAnalysis;
 import dev.muster.keeper.incident.IncidentArchive;
@@ -123,7 +123,7 @@ final class DumpAnalyzerTest {
     private String store(byte[] dump) throws IOException {
         IncidentArchive.Draft draft =
                 archive.create("orders", "m" + archive.list().size());
-        Files.write(draft.folder().resolve(Diagnostics.HEAP_FILE), dump);
+        Files.write(draft.folder().resolve(BundleCollector.HEAP_FILE), dump);
         return draft.complete().id();
     }
 

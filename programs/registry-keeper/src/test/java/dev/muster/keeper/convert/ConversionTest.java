@@ -265,7 +265,7 @@ final class ConversionTest {
                                 .results()
                                 .map(name -> name.group(1))))
                 .isNotEmpty()
-                .isSubsetOf(NodeData.ENTRIES);
+                .isSubsetOf(NodeDataDirectoryCheck.ENTRIES);
     }
 
     private List<String> problems(String command) {

@@ -68,11 +68,11 @@ final class HistoryTest {
 
         assertThat(release.files()).doesNotContainKey("/bin/sh");
         Files.writeString(folder.resolve("data.db"), "more rows");
-        assertThat(ReleaseFiles.change(release)).isEmpty();
+        assertThat(ReleaseFingerprints.change(release)).isEmpty();
         Files.delete(link);
-        assertThat(ReleaseFiles.change(release)).contains(link + " is gone");
+        assertThat(ReleaseFingerprints.change(release)).contains(link + " is gone");
         Files.createSymbolicLink(link, Path.of("2.jar"));
-        assertThat(ReleaseFiles.change(release)).contains(link + " now leads to " + link.toRealPath());
+        assertThat(ReleaseFingerprints.change(release)).contains(link + " now leads to " + link.toRealPath());
     }
 
     @Test
@@ -82,9 +82,9 @@ final class HistoryTest {
         Release release = withFiles("argv: [/bin/sh]", "folder: " + folder, "release: {id: r1}");
 
         assertThat(release.id()).isEqualTo("r1");
-        assertThat(ReleaseFiles.change(release)).isEmpty();
+        assertThat(ReleaseFingerprints.change(release)).isEmpty();
         Files.writeString(file, "other");
-        assertThat(ReleaseFiles.change(release)).contains("a file in " + folder + " has changed");
+        assertThat(ReleaseFingerprints.change(release)).contains("a file in " + folder + " has changed");
     }
 
     @Test
@@ -103,14 +103,14 @@ final class HistoryTest {
     @Test
     void historyThatTheDiskRefusesStaysInMemoryAndADamagedOneBeginsAnew() throws IOException {
         Path directory = Files.createFile(folder.resolve("history"));
-        try (Histories histories = new Histories(directory)) {
+        try (ReleaseHistoryStore histories = new ReleaseHistoryStore(directory)) {
             histories.served(manifest("a"), Map.of(), true, Attribution.NONE, Instant.EPOCH);
             assertThat(histories.read("orders").join().last()).isEqualTo("a");
 
             Files.delete(directory);
             histories.served(manifest("b"), Map.of(), true, Attribution.NONE, Instant.EPOCH);
         }
-        try (Histories next = new Histories(directory)) {
+        try (ReleaseHistoryStore next = new ReleaseHistoryStore(directory)) {
             assertThat(next.read("orders").join().releases()).hasSize(2);
             Files.writeString(directory.resolve("orders.history"), "damaged");
             assertThat(next.read("orders").join()).isEqualTo(History.EMPTY);
@@ -119,7 +119,7 @@ final class HistoryTest {
 
     private static Release withFiles(String... lines) {
         Manifest manifest = ManifestParser.parse(lines);
-        return Release.of(manifest, ReleaseFiles.of(manifest, Map.of()), Instant.EPOCH);
+        return Release.of(manifest, ReleaseFingerprints.of(manifest, Map.of()), Instant.EPOCH);
     }
 
     private static Optional<String> previous(History history, String... inForce) {

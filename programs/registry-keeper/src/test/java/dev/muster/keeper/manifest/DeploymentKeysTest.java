@@ -74,9 +74,9 @@ final class DeploymentKeysTest {
         String text =
                 ARGV + "register: {service: s, endpoints: {a: {host: h, port: auto}}}\nready: {tcp: 'h:${port.a}'}";
         Manifest free = ManifestParser.parse(text);
-        assertThat(Overlap.obstacle(free, free)).isEmpty();
-        assertThat(Overlap.obstacle(free, ManifestParser.parse(text, key))).isPresent();
-        assertThat(Overlap.obstacle(ManifestParser.parse(text, key), free)).isPresent();
+        assertThat(OverlapCheck.obstacle(free, free)).isEmpty();
+        assertThat(OverlapCheck.obstacle(free, ManifestParser.parse(text, key))).isPresent();
+        assertThat(OverlapCheck.obstacle(ManifestParser.parse(text, key), free)).isPresent();
     }
 
     private Manifests write(String name, String text) throws IOException {

@@ -4,7 +4,7 @@ package dev.muster.keeper.manifest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.muster.config.document.Problems;
+import dev.muster.config.document.ProblemCollector;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,7 +20,7 @@ final class LiteralVariableTest {
             """)
     void doubledDollarSignIsAnEscape(String text, String filled, boolean hasPort) throws ManifestException {
         assertThat(fill(text)).isEqualTo(filled);
-        assertThat(Template.hasPort(text)).isEqualTo(hasPort);
+        assertThat(PortPlaceholders.hasPort(text)).isEqualTo(hasPort);
     }
 
     @ParameterizedTest
@@ -44,7 +44,8 @@ final class LiteralVariableTest {
     }
 
     private static String fill(String text) throws ManifestException {
-        return Template.fill(read("check: [/bin/echo, '" + text + "']").check().get(1), Map.of("http", 80));
+        return PortPlaceholders.fill(
+                read("check: [/bin/echo, '" + text + "']").check().get(1), Map.of("http", 80));
     }
 
     private static Manifest read(String line) throws ManifestException {
@@ -52,7 +53,7 @@ final class LiteralVariableTest {
                 argv: [/bin/true]
                 register: {service: a, endpoints: {http: {host: 127.0.0.1, port: auto}}}
                 """ + line;
-        return ManifestReader.read("a", "web", Optional.empty(), text, HostFiles.ASSUMED, new Problems("a"))
+        return ManifestReader.read("a", "web", Optional.empty(), text, HostFiles.ASSUMED, new ProblemCollector("a"))
                 .get(0);
     }
 }

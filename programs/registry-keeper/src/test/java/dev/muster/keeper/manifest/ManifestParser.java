@@ -4,7 +4,7 @@ package dev.muster.keeper.manifest;
 import dev.muster.config.TextFile;
 import dev.muster.config.UnreadableFileException;
 import dev.muster.config.VariableParser;
-import dev.muster.config.document.Problems;
+import dev.muster.config.document.ProblemCollector;
 import dev.muster.support.fuzz.Parser;
 import java.io.IOException;
 import java.util.Optional;
@@ -22,7 +22,7 @@ public final class ManifestParser {
                                         Optional.empty(),
                                         TextFile.decode(bytes),
                                         HostFiles.ASSUMED,
-                                        new Problems("unit.yaml"))
+                                        new ProblemCollector("unit.yaml"))
                                 .get(0)
                                 .hasProcess())
                 .upTo(Parser.YAML_BYTES)
@@ -82,7 +82,7 @@ public final class ManifestParser {
                             Optional.empty(),
                             String.join("\n", lines),
                             HostFiles.ASSUMED,
-                            new Problems("orders.yaml"))
+                            new ProblemCollector("orders.yaml"))
                     .get(0);
         } catch (ManifestException e) {
             throw new AssertionError(e);

@@ -120,7 +120,8 @@ final class ManifestsTest {
                         Duration.ofSeconds(2), Duration.ofSeconds(10), 7, Duration.ofMinutes(5), false));
         assertThat(manifest.memory())
                 .isEqualTo(new Manifest.Memory(20, Optional.of(2L << 30), 1, Optional.empty(), Optional.empty()));
-        assertThat(Template.fill(manifest.argv().get(1), Map.of("http", 22001))).isEqualTo("22001");
+        assertThat(PortPlaceholders.fill(manifest.argv().get(1), Map.of("http", 22001)))
+                .isEqualTo("22001");
     }
 
     @Test

@@ -3,7 +3,7 @@ package dev.muster.keeper.manifest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.muster.config.document.Problems;
+import dev.muster.config.document.ProblemCollector;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -38,7 +38,7 @@ final class UnexpandedReferenceTest {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         String text = "argv: [/bin/true]\nenvironment-file: " + file;
         return ManifestAdvice.about(
-                ManifestReader.read("a", "web", Optional.empty(), text, HostFiles.ASSUMED, new Problems("a"))
+                ManifestReader.read("a", "web", Optional.empty(), text, HostFiles.ASSUMED, new ProblemCollector("a"))
                         .get(0));
     }
 }

@@ -25,7 +25,7 @@ final class ErrorLedgerTest {
     @Test
     void errorFromTheLogIsNotRepeatedByTheCountersOfALaterWatch() {
         log();
-        Observation first = hang();
+        MemoryWatchResult first = hang();
         assertThat(first.errors()).hasSize(1);
         ledger = ledger(new Gson().fromJson(new Gson().toJson(first.mark()), WatchMark.class));
         answer(1, 1);
@@ -48,7 +48,7 @@ final class ErrorLedgerTest {
     void errorThatTheJvmDeniesDoesNotExplainALaterHang() {
         log();
         answer(0, 0);
-        assertThat(hang()).isEqualTo(new Observation(JvmFacts.NONE, List.of(), WatchMark.NONE, false));
+        assertThat(hang()).isEqualTo(new MemoryWatchResult(JvmFacts.NONE, List.of(), WatchMark.NONE, false));
     }
 
     @Test
@@ -99,13 +99,13 @@ final class ErrorLedgerTest {
                 millis);
     }
 
-    private Observation hang() {
+    private MemoryWatchResult hang() {
         ledger.reportConfirmed(Map.of(), () -> "");
         ledger.reportLogged(LoggedError::explainsHang, "log", () -> "");
         return take();
     }
 
-    private Observation take() {
+    private MemoryWatchResult take() {
         return ledger.take(() -> JvmFacts.NONE, false);
     }
 }

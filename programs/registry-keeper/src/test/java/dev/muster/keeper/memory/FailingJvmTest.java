@@ -48,7 +48,7 @@ final class FailingJvmTest {
                         + " java @args -XX:+ExitOnOutOfMemoryError $MAIN die-later >out 2>&1; exit 0")) {
             MemoryWatchTest.awaitAnswer(unit.watch);
             unit.proceed();
-            Observation end = unit.awaitExit();
+            MemoryWatchResult end = unit.awaitExit();
             assertThat(end.errors()).extracting(MemoryError::describe).containsExactly("HEAP");
             assertThat(end.jvm().options().orElseThrow()).contains("-Xmx64m");
             unit.watch.close();
@@ -77,7 +77,7 @@ final class FailingJvmTest {
     @CsvSource({"-Xms64m -Xmx32m, true", "-Xss1k, true", "-Xmx900000g, true", "-Xunknown, false"})
     void refusedSizesAreNoMemoryError(String options, boolean refused) throws IOException {
         try (WatchedScript unit = new WatchedScript(folder, JDK, "exec java " + options + " -version")) {
-            Observation end = unit.awaitExit();
+            MemoryWatchResult end = unit.awaitExit();
             assertThat(end.sizesRefused()).isEqualTo(refused);
             assertThat(end.errors()).isEmpty();
         }
@@ -87,7 +87,7 @@ final class FailingJvmTest {
     void jvmThatAnotherProgramStartsIsNotTheUnit() throws IOException {
         try (WatchedScript unit =
                 new WatchedScript(folder, JDK, "echo die die die >jobs; exec xargs -n 1 java -Xmx32m $MAIN <jobs")) {
-            Observation end = unit.awaitExit();
+            MemoryWatchResult end = unit.awaitExit();
             assertThat(unit.folder.resolve("log")).content().contains("Java heap space");
             assertThat(end.errors()).isEmpty();
             assertThat(end.jvm()).isEqualTo(JvmFacts.NONE);
@@ -146,7 +146,7 @@ final class FailingJvmTest {
                     folder,
                     jdk,
                     "exec java -Xmx32m -XX:+DisableAttachMechanism -XX:+Use" + collector + "GC $MAIN thrash")) {
-                Observation hang = await(jdk.toString())
+                MemoryWatchResult hang = await(jdk.toString())
                         .atMost(Duration.ofSeconds(20))
                         .until(unit.watch::examineHang, seen -> !seen.errors().isEmpty());
                 assertThat(hang.errors().get(0).evidence()).contains("left the heap full; heap of 32 MB");

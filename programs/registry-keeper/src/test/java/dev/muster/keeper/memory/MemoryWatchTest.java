@@ -190,7 +190,7 @@ final class MemoryWatchTest {
             awaitAnswer(watch);
             child.signal("KILL");
             await().until(() -> !child.isAlive());
-            Observation end = watch.examineExit(Exit.ofChild(137, false));
+            MemoryWatchResult end = watch.examineExit(Exit.ofChild(137, false));
             assertThat(end.errors()).isEmpty();
             assertThat(end.jvm().options().orElseThrow()).containsSequence(ChildJvm.WATCHED);
             assertThat(end.jvm().sizes()).containsEntry(MemoryOption.HEAP, 48L << 20);

@@ -54,12 +54,12 @@ final class WatchedScript implements AutoCloseable {
         process.getOutputStream().flush();
     }
 
-    Observation awaitError() {
+    MemoryWatchResult awaitError() {
         return await().atMost(Duration.ofSeconds(30))
                 .until(watch::poll, seen -> !seen.errors().isEmpty());
     }
 
-    Observation awaitExit() {
+    MemoryWatchResult awaitExit() {
         return watch.examineExit(Exit.ofChild(
                 process.onExit().orTimeout(30, TimeUnit.SECONDS).join().exitValue(), false));
     }

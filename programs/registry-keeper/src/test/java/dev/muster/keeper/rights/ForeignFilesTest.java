@@ -4,7 +4,7 @@ package dev.muster.keeper.rights;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.muster.host.rights.ForeignFiles;
+import dev.muster.host.rights.UntrustedFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -23,7 +23,8 @@ final class ForeignFilesTest {
     void fileIsCreatedOnlyWhereItsUserCanWrite() throws Exception {
         try (TwoUsers users = new TwoUsers(folder)) {
             int user = (Integer) Files.getAttribute(users.home, "unix:uid");
-            ForeignFiles files = ForeignFiles.seenBy(users.start("nobody", "").pid());
+            UntrustedFiles files =
+                    UntrustedFiles.seenBy(users.start("nobody", "").pid());
             files.createFor(user, users.home.resolve("trigger"));
             assertThat(users.home.resolve("trigger")).exists();
             assertThatThrownBy(() -> files.createFor(user, users.secret.resolveSibling("trigger")))
@@ -35,7 +36,7 @@ final class ForeignFilesTest {
     void loopOfLinksEnds() throws Exception {
         try (TwoUsers users = new TwoUsers(folder)) {
             Path loop = users.link("loop", Path.of("loop"));
-            assertThatThrownBy(() -> ForeignFiles.HOST.read(loop, 1)).hasMessageContaining("more than 40 links");
+            assertThatThrownBy(() -> UntrustedFiles.HOST.read(loop, 1)).hasMessageContaining("more than 40 links");
         }
     }
 }

@@ -91,7 +91,7 @@ final class VirtualKeeper implements KeeperContext.RegistryAccess, AutoCloseable
                 true,
                 Optional.empty());
         units = new HostUnits(context, this, host);
-        Startup startup = new Startup(manifests, host, units, context);
+        StartupManifestLoader startup = new StartupManifestLoader(manifests, host, units, context);
         operations = new RolloutCoordinator(units, startup, () -> CompletableFuture.completedFuture(null));
         reporter = new UnitReporter(units, manifests, tasks::add, name -> "");
         startup.resume();

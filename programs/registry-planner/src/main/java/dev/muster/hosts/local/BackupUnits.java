@@ -35,7 +35,7 @@ public record BackupUnits(LocalHost host) {
 
     List<Unit> all() throws IOException {
         List<Unit> units = new ArrayList<>();
-        for (UnitFile file : UnitFile.all(host)) {
+        for (ManifestOnHost file : ManifestOnHost.all(host)) {
             List<String> words = file.musterArguments();
             if (words.size() > 2
                     && words.get(0).equals("backup")
@@ -49,7 +49,7 @@ public record BackupUnits(LocalHost host) {
     /** Starts the daily backups unless they run, and waits for the first one. */
     public void schedule(long seconds) throws IOException {
         Path directory = host.path(HostFile.BACKUPS);
-        Path manifest = UnitFile.pathOf(host, DAILY);
+        Path manifest = ManifestOnHost.pathOf(host, DAILY);
         if (!host.accounts().owns(Ownership.BACKUPS, directory)) {
             new DirectoryHandover(host).give(directory, Ownership.BACKUPS);
         }

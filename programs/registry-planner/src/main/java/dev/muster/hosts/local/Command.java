@@ -2,7 +2,7 @@
 package dev.muster.hosts.local;
 
 import dev.muster.host.DaemonThreads;
-import dev.muster.hosts.wire.Lines;
+import dev.muster.hosts.wire.BoundedLineReader;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -122,8 +122,8 @@ final class Command {
         Process process = builder().start();
         try {
             List<Thread> readers = List.of(
-                    background(() -> Lines.read(process.getInputStream(), output)),
-                    background(() -> Lines.read(process.getErrorStream(), errors)));
+                    background(() -> BoundedLineReader.read(process.getInputStream(), output)),
+                    background(() -> BoundedLineReader.read(process.getErrorStream(), errors)));
             if (limit.isPresent()) {
                 process.getOutputStream().close();
                 if (!process.waitFor(limit.get().toMillis(), TimeUnit.MILLISECONDS)) {

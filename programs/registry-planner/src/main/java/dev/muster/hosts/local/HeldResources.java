@@ -2,7 +2,7 @@
 package dev.muster.hosts.local;
 
 import dev.muster.host.PortListener;
-import dev.muster.hosts.wire.Lines;
+import dev.muster.hosts.wire.BoundedLineReader;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -73,12 +73,12 @@ public final class HeldResources implements AutoCloseable {
         }
         holder.getOutputStream().write((LOCKED + "\n").getBytes(StandardCharsets.UTF_8));
         holder.getOutputStream().flush();
-        for (Optional<String> line = Lines.next(holder.getInputStream());
+        for (Optional<String> line = BoundedLineReader.next(holder.getInputStream());
                 line.isPresent();
-                line = Lines.next(holder.getInputStream())) {
+                line = BoundedLineReader.next(holder.getInputStream())) {
             if (line.get().equals(LOCKED)) {
-                var unused =
-                        Command.background(() -> Lines.read(holder.getInputStream(), message -> lastMessage = message));
+                var unused = Command.background(
+                        () -> BoundedLineReader.read(holder.getInputStream(), message -> lastMessage = message));
                 return;
             }
             host.reply().error(line.get());

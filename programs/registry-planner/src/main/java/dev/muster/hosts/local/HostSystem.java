@@ -15,12 +15,12 @@ import java.util.stream.Stream;
  * @param root the root directory of all files of Muster; another one than "/" only in tests
  * @param variables the environment of all programs that are started
  */
-public record HostSystem(Path root, Map<String, String> variables, Waiting waiting) {
+public record HostSystem(Path root, Map<String, String> variables, ConditionPoller waiting) {
     /** The real {@code /proc}. It is never below {@code root}, so even tests see the real processes and sockets. */
     static final Path PROC = Path.of("/proc");
 
     public static HostSystem real() {
-        return new HostSystem(Path.of("/"), System.getenv(), Waiting.REAL);
+        return new HostSystem(Path.of("/"), System.getenv(), ConditionPoller.REAL);
     }
 
     Path path(HostFile file) {

@@ -2,8 +2,8 @@
 package dev.muster.hosts.local;
 
 import dev.muster.host.layout.HostFile;
-import dev.muster.host.rights.ForeignFiles;
-import dev.muster.hosts.wire.Lines;
+import dev.muster.host.rights.UntrustedFiles;
+import dev.muster.hosts.wire.BoundedLineReader;
 import java.io.File;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -84,7 +84,10 @@ public record KeeperControl(LocalHost host) {
     void offer(Path manifest) throws IOException {
         if (runs()
                 && host.muster()
-                        .command("keeper", "replace", UnitFile.read(manifest).unit())
+                        .command(
+                                "keeper",
+                                "replace",
+                                ManifestOnHost.read(manifest).unit())
                         .succeeds()
                 && Files.exists(pidFile())) {
             Files.setLastModifiedTime(manifest, Files.getLastModifiedTime(pidFile()));
@@ -149,7 +152,7 @@ public record KeeperControl(LocalHost host) {
                 .start();
         CompletableFuture<String> answer = new CompletableFuture<>();
         var unused = Command.background(() -> {
-            Lines.read(holder.getInputStream(), answer::complete);
+            BoundedLineReader.read(holder.getInputStream(), answer::complete);
             answer.complete("");
         });
         if (!answer.completeOnTimeout("", HOLD_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
@@ -171,7 +174,7 @@ public record KeeperControl(LocalHost host) {
             // Sends the signal as the owner of the data directory, because that user can write any process id into the
             // pid file.
             String owner = Files.getOwner(host.path(HostFile.KEEPER_DATA)).getName();
-            String text = new String(ForeignFiles.HOST.read(pidFile(), MAX_PID_BYTES), StandardCharsets.UTF_8)
+            String text = new String(UntrustedFiles.HOST.read(pidFile(), MAX_PID_BYTES), StandardCharsets.UTF_8)
                     .lines()
                     .findFirst()
                     .orElse("");

@@ -21,8 +21,8 @@ public record LocalHost(HostSystem system, String release, Reply reply) {
         return new HostSurvey(this);
     }
 
-    public Certificates certificates() {
-        return new Certificates(this);
+    public HostCertificates certificates() {
+        return new HostCertificates(this);
     }
 
     public NodeFiles nodeFiles() {
@@ -33,8 +33,8 @@ public record LocalHost(HostSystem system, String release, Reply reply) {
         return new NodeControl(this);
     }
 
-    public NodeData nodeData() {
-        return new NodeData(this);
+    public NodeDataDirectory nodeData() {
+        return new NodeDataDirectory(this);
     }
 
     public KeeperControl keeper() {
@@ -61,8 +61,8 @@ public record LocalHost(HostSystem system, String release, Reply reply) {
         return new ExposedTokens(this);
     }
 
-    public Notes notes() {
-        return new Notes(this);
+    public HostStateFiles notes() {
+        return new HostStateFiles(this);
     }
 
     public DeployedService service(String name) {
@@ -110,12 +110,12 @@ public record LocalHost(HostSystem system, String release, Reply reply) {
         return system.path(file);
     }
 
-    boolean await(long seconds, Waiting.Condition condition) throws IOException {
+    boolean await(long seconds, ConditionPoller.Condition condition) throws IOException {
         return system.waiting().until(Duration.ofSeconds(seconds), condition);
     }
 
     /** Like {@link #await}, and ends the request if the condition does not come true. */
-    void require(long seconds, Waiting.Condition condition, String problem) throws IOException {
+    void require(long seconds, ConditionPoller.Condition condition, String problem) throws IOException {
         if (!await(seconds, condition)) {
             throw new RequestFailure(problem);
         }

@@ -23,7 +23,7 @@ public record NodeControl(LocalHost host) {
         if (runsWithoutKeeper()) {
             return;
         }
-        UnitFile manifest = host.nodeFiles().manifest();
+        ManifestOnHost manifest = host.nodeFiles().manifest();
         // The node was installed by hand as a systemd service, which an earlier stop has disabled. No keeper manifest
         // replaces that service yet, so it is enabled again.
         if (!manifest.exists() && host.systemd().has(Systemd.SERVER)) {
@@ -95,7 +95,7 @@ public record NodeControl(LocalHost host) {
         if (runsWithoutKeeper() || host.systemd().isEnabled(Systemd.SERVER)) {
             host.systemd().disable(Systemd.SERVER);
         }
-        UnitFile manifest = host.nodeFiles().manifest();
+        ManifestOnHost manifest = host.nodeFiles().manifest();
         if (manifest.exists()) {
             stopUnit(manifest);
         }
@@ -111,9 +111,9 @@ public record NodeControl(LocalHost host) {
         }
     }
 
-    private void stopUnit(UnitFile manifest) throws IOException {
+    private void stopUnit(ManifestOnHost manifest) throws IOException {
         host.keeper().stopUnitIfItRuns(manifest.unit());
-        if (UnitFile.paths(host).equals(List.of(manifest.file()))) {
+        if (ManifestOnHost.paths(host).equals(List.of(manifest.file()))) {
             host.keeper().end();
         } else if (!host.keeper().runs()) {
             host.reply()
@@ -124,7 +124,7 @@ public record NodeControl(LocalHost host) {
 
     /** Stops a node that waits for a restore. Its keeper runs on if possible. */
     void stopWaiting() throws IOException {
-        UnitFile manifest = host.nodeFiles().manifest();
+        ManifestOnHost manifest = host.nodeFiles().manifest();
         if (manifest.exists()) {
             host.keeper().stopUnitIfItRuns(manifest.unit());
         }

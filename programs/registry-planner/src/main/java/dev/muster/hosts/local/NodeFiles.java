@@ -26,14 +26,17 @@ public record NodeFiles(LocalHost host) {
     public record Plan(String node, List<PeerLine> members, List<String> settings, List<String> manifestKeys) {}
 
     /** Returns the manifest that runs the node, or will. In an installation by hand, it can have any name. */
-    UnitFile manifest() throws IOException {
-        UnitFile usual = UnitFile.read(UnitFile.pathOf(host, NODE_UNIT));
+    ManifestOnHost manifest() throws IOException {
+        ManifestOnHost usual = ManifestOnHost.read(ManifestOnHost.pathOf(host, NODE_UNIT));
         return usual.exists()
                 ? usual
-                : UnitFile.all(host).stream().filter(this::runsNode).findFirst().orElse(usual);
+                : ManifestOnHost.all(host).stream()
+                        .filter(this::runsNode)
+                        .findFirst()
+                        .orElse(usual);
     }
 
-    private boolean runsNode(UnitFile unit) {
+    private boolean runsNode(ManifestOnHost unit) {
         String settings = host.path(HostFile.SETTINGS).toString();
         return unit.musterArguments().indexOf("server") == 0
                 && unit.document().names().stream()
@@ -139,7 +142,7 @@ public record NodeFiles(LocalHost host) {
 
     /** Writes the manifest, or corrects the one that exists. A damaged one stays, and the keeper reports it. */
     void writeManifest(List<String> keysForANewOne) throws IOException {
-        UnitFile manifest = manifest();
+        ManifestOnHost manifest = manifest();
         YamlDocument example = YamlDocument.parse(
                 TextFile.read(host.installation().programs().resolve("conf/keeper/registry-node.yaml.example")));
         YamlDocument source = manifest.exists() ? manifest.document() : example;

@@ -15,7 +15,7 @@ public record NotifierUnit(LocalHost host) {
     private static final String NAME = "registry-notifier";
 
     boolean exists() {
-        return Files.exists(UnitFile.pathOf(host, NAME));
+        return Files.exists(ManifestOnHost.pathOf(host, NAME));
     }
 
     void createUser() throws IOException {
@@ -39,7 +39,7 @@ public record NotifierUnit(LocalHost host) {
         } finally {
             Files.deleteIfExists(draft);
         }
-        Path manifest = UnitFile.pathOf(host, NAME);
+        Path manifest = ManifestOnHost.pathOf(host, NAME);
         if (!exists()) {
             YamlDocument example = YamlDocument.parse(
                     TextFile.read(host.installation().programs().resolve("conf/keeper/" + NAME + ".yaml.example")));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.hosts.local;
 
-import dev.muster.hosts.wire.Lines;
+import dev.muster.hosts.wire.BoundedLineReader;
 
 /** Receives the lines of an answer. Thread-safe. */
 public interface Reply {
@@ -18,7 +18,7 @@ public interface Reply {
     default void fact(String key, Object value) {
         String line = key + " " + value.toString().replaceAll("[\\p{Cntrl}&&[^\\t]]", " ");
         output(
-                Lines.fits(line)
+                BoundedLineReader.fits(line)
                         ? line
                         : "problem its files have an overlong value for \"" + key + "\" (expected: less than 64 KiB)");
     }

@@ -50,7 +50,7 @@ public record ServiceReleases(LocalHost host, DeployedService service) {
     }
 
     private Path manifest() {
-        return UnitFile.pathOf(host, service.name());
+        return ManifestOnHost.pathOf(host, service.name());
     }
 
     private Command keeper(String command, String... options) throws IOException {
@@ -72,7 +72,7 @@ public record ServiceReleases(LocalHost host, DeployedService service) {
             reply.fact("account", "foreign");
         }
         if (Files.exists(manifest(), LinkOption.NOFOLLOW_LINKS)) {
-            String folder = UnitFile.read(manifest()).document().value("folder");
+            String folder = ManifestOnHost.read(manifest()).document().value("folder");
             String id = folder.startsWith(directory() + "/")
                     ? folder.substring(directory().toString().length() + 1)
                     : "foreign";
@@ -193,7 +193,7 @@ public record ServiceReleases(LocalHost host, DeployedService service) {
     }
 
     private String fileOfVariables() {
-        return UnitFile.read(manifest()).document().value(VARIABLES_KEY);
+        return ManifestOnHost.read(manifest()).document().value(VARIABLES_KEY);
     }
 
     private void replace(String text, Path variables, Attribution by) throws IOException {

@@ -52,7 +52,7 @@ public record ServiceUnit(LocalHost host, String name) {
 
     private boolean isCopy(String unit) {
         return unit.equals(name)
-                || (unit.matches(Pattern.quote(name) + "-[0-9]+") && !Files.exists(UnitFile.pathOf(host, unit)));
+                || (unit.matches(Pattern.quote(name) + "-[0-9]+") && !Files.exists(ManifestOnHost.pathOf(host, unit)));
     }
 
     private String endpointsOf(UnitStatus.Instance instance) throws IOException {

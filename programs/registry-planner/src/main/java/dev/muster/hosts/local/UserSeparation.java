@@ -101,7 +101,7 @@ public record UserSeparation(LocalHost host) {
             host.files().createDirectory(HostFile.EXPOSED_TOKENS);
         }
         host.keeper().holdLease();
-        host.notes().setLayout(Notes.CONVERTING);
+        host.notes().setLayout(HostStateFiles.CONVERTING);
         createUsers();
         host.installation().use();
         host.silent().keeperFiles().write();
@@ -114,12 +114,12 @@ public record UserSeparation(LocalHost host) {
             host.files().createDirectory(HostFile.KEEPER_DATA);
         }
         convertUnits(findings, !certificates.isEmpty());
-        host.notes().setLayout(Notes.SEPARATE);
+        host.notes().setLayout(HostStateFiles.SEPARATE);
         host.reply().output("keeper, node, backups and services have separate users");
     }
 
     private boolean hasUnits() throws IOException {
-        return !UnitFile.paths(host).isEmpty()
+        return !ManifestOnHost.paths(host).isEmpty()
                 || Files.exists(host.path(HostFile.KEEPER_DATA).resolve("units"));
     }
 
@@ -200,9 +200,10 @@ public record UserSeparation(LocalHost host) {
                 .toList();
         List<String> units =
                 new ArrayList<>(backups.stream().map(backup -> backup.get(0)).toList());
-        UnitFile node = host.nodeFiles().manifest();
+        ManifestOnHost node = host.nodeFiles().manifest();
         for (String unit : Stream.concat(
-                        units.stream(), Stream.of(node).filter(UnitFile::exists).map(UnitFile::unit))
+                        units.stream(),
+                        Stream.of(node).filter(ManifestOnHost::exists).map(ManifestOnHost::unit))
                 .toList()) {
             host.muster().command("keeper", "stop", unit).runSilently();
         }

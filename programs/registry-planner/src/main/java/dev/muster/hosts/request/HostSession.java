@@ -9,8 +9,8 @@ import dev.muster.hosts.local.LocalHost;
 import dev.muster.hosts.local.Reply;
 import dev.muster.hosts.local.RequestFailure;
 import dev.muster.hosts.local.TemporaryDirectories;
+import dev.muster.hosts.wire.BoundedLineReader;
 import dev.muster.hosts.wire.Frame;
-import dev.muster.hosts.wire.Lines;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.FileDescriptor;
@@ -167,7 +167,7 @@ public final class HostSession {
         }
 
         private void sendLines(Frame.Type type, String text) {
-            Lines.read(
+            BoundedLineReader.read(
                     new ByteArrayInputStream((text + "\n").getBytes(StandardCharsets.UTF_8)),
                     line -> send(Frame.of(type, line)));
         }

@@ -5,8 +5,8 @@ import dev.muster.host.DaemonThreads;
 import dev.muster.hosts.local.Prerequisite;
 import dev.muster.hosts.request.Envelope;
 import dev.muster.hosts.request.HostSession;
+import dev.muster.hosts.wire.BoundedLineReader;
 import dev.muster.hosts.wire.Frame;
-import dev.muster.hosts.wire.Lines;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -100,7 +100,7 @@ final class Connection {
             write(() -> send(request, input, answer));
         });
         abortUnless(ready, START_TIMEOUT);
-        Thread errors = background(() -> Lines.read(process.getErrorStream(), errorLines::accept));
+        Thread errors = background(() -> BoundedLineReader.read(process.getErrorStream(), errorLines::accept));
         var unusedReader = background(() -> read(errors));
     }
 
@@ -238,7 +238,7 @@ final class Connection {
 
     private void awaitProgram(InputStream in) throws IOException {
         for (long chars = 0; !ready.isDone(); ) {
-            String line = Lines.next(in).orElseThrow(EOFException::new);
+            String line = BoundedLineReader.next(in).orElseThrow(EOFException::new);
             chars += line.length() + 1;
             if (chars > MAX_LOGIN_CHARS) {
                 throw new ProtocolException("the login prints more than " + MAX_LOGIN_CHARS + " characters");

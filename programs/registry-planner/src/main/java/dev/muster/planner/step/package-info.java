@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The steps of a plan, as a sealed type. They are data: {@code dev.muster.hosts.Steps} executes them. Start with {@link dev.muster.planner.step.Step}. */
+/** The steps of a plan, as a sealed type. They are data: {@code dev.muster.hosts.StepExecutor} executes them. Start with {@link dev.muster.planner.step.Step}. */
 @NullMarked
 package dev.muster.planner.step;
 

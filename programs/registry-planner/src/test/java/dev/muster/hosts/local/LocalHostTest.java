@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.muster.hosts.wire.Lines;
+import dev.muster.hosts.wire.BoundedLineReader;
 import dev.muster.support.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,7 +52,7 @@ final class LocalHostTest {
 
     private Process node;
     /** Waits for no condition. */
-    private Waiting waiting = (limit, condition) -> condition.holds();
+    private ConditionPoller waiting = (limit, condition) -> condition.holds();
 
     @FunctionalInterface
     private interface Work {
@@ -240,7 +240,7 @@ final class LocalHostTest {
 
     @Test
     void nodeWhoseKeeperDoesNotRunIsStopped() throws Exception {
-        waiting = Waiting.REAL;
+        waiting = ConditionPoller.REAL;
         write(MANIFEST, FIRST_MANIFEST);
         startNode("");
 
@@ -252,7 +252,7 @@ final class LocalHostTest {
 
     @Test
     void nodeOfSystemdIsStoppedAndStartedAgain() throws Exception {
-        waiting = Waiting.REAL;
+        waiting = ConditionPoller.REAL;
         startNode("");
         write("server-unit", Long.toString(node.pid()));
 
@@ -465,7 +465,10 @@ final class LocalHostTest {
                 "argv: [flock, /var/backups/muster, sh, -c, \"'/x/muster' backup run /b\"]\n");
         write("etc/muster/keeper/b.yaml", "argv: [/x/muster, backup, run, " + "a".repeat(70_000) + "]\n");
 
-        assertThat(survey()).contains("backups /b").allMatch(Lines::fits).anyMatch(line -> line.contains("overlong"));
+        assertThat(survey())
+                .contains("backups /b")
+                .allMatch(BoundedLineReader::fits)
+                .anyMatch(line -> line.contains("overlong"));
     }
 
     /** Writes a file in which the paths of a host lead to the folder. */

@@ -30,7 +30,7 @@ final class ServiceVariablesTest {
     void deployFirstSecrets() throws IOException {
         Files.createDirectories(root.resolve("etc/muster/deployed/orders"));
         Files.writeString(root.resolve("etc/muster/environment"), "MUSTER_ENDPOINTS=alpha:7440\n");
-        LocalHost host = new LocalHost(new HostSystem(root, Map.of(), Waiting.REAL), "", new Reply() {
+        LocalHost host = new LocalHost(new HostSystem(root, Map.of(), ConditionPoller.REAL), "", new Reply() {
             @Override
             public void output(String line) {}
 

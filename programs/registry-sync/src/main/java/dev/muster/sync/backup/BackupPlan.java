@@ -6,7 +6,7 @@ import static com.google.common.collect.Comparators.min;
 
 import dev.muster.backup.BackupArchive.Entry;
 import dev.muster.backup.BackupArchive.Kind;
-import dev.muster.config.Values;
+import dev.muster.config.ValueParsers;
 import dev.muster.config.system.BackupIntervals;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +39,7 @@ public record BackupPlan(Duration every, int keep, Optional<Path> program) {
     /** @throws IllegalArgumentException if a value is invalid */
     public BackupPlan {
         if (!BackupIntervals.isValid(every)) {
-            throw new IllegalArgumentException("--every: " + Values.text(every) + " (expected: 1s to 365d)");
+            throw new IllegalArgumentException("--every: " + ValueParsers.text(every) + " (expected: 1s to 365d)");
         }
         if (keep < 1 || keep > MAX_KEPT) {
             throw new IllegalArgumentException("--keep: " + keep + " (expected: 1 to " + MAX_KEPT + ")");
@@ -87,7 +87,7 @@ public record BackupPlan(Duration every, int keep, Optional<Path> program) {
     /** Returns the options for another command with the same plan. */
     public List<String> arguments() {
         List<String> arguments =
-                new ArrayList<>(List.of("--every", Values.text(every), "--keep", Integer.toString(keep)));
+                new ArrayList<>(List.of("--every", ValueParsers.text(every), "--keep", Integer.toString(keep)));
         program.ifPresent(path -> arguments.addAll(List.of("--then", path.toString())));
         return arguments;
     }

@@ -246,7 +246,8 @@ final class CheckCycle implements Runnable {
         }
         long heldUntil = context.guard().holds(host, now) ? failingSince + PartitionGuard.HOLD_MILLIS : 0;
         long asked = Math.max(askedSince, context.membership().since());
-        Decision decision = new CheckEvaluation(probed.check(), listed, roles, history, asked, heldUntil, now).decide();
+        ProbeDecision decision =
+                new CheckEvaluation(probed.check(), listed, roles, history, asked, heldUntil, now).decide();
         probeBy(decision.probeBy());
         decision.change().ifPresent(this::write);
     }

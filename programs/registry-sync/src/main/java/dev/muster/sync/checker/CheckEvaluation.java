@@ -34,17 +34,17 @@ record CheckEvaluation(
     private static final long SECOND_OPINION_MILLIS = 30_000;
     private static final long STEADY_MILLIS = 60_000;
 
-    Decision decide() {
+    ProbeDecision decide() {
         if (roles.isFirst()) {
             return history.problem().map(this::firstFails).orElseGet(this::firstPasses);
         }
         return listed.silence()
                 .filter(any -> roles.isSecond())
                 .map(silence -> history.problem().isPresent() ? secondFails(silence) : secondPasses(silence))
-                .orElse(Decision.NOTHING);
+                .orElse(ProbeDecision.NOTHING);
     }
 
-    private Decision firstPasses() {
+    private ProbeDecision firstPasses() {
         return up(listed.status() == InstanceStatus.STARTING ? 1 : check.passes(), STEADY_MILLIS, Optional.empty());
     }
 
@@ -52,7 +52,7 @@ record CheckEvaluation(
      * Decides for the second checker after a passed probe. To bring up an instance that is down, it needs one more pass
      * than the first checker, so that a normal recovery is a single write.
      */
-    private Decision secondPasses(CheckResult silence) {
+    private ProbeDecision secondPasses(CheckResult silence) {
         // The listed result is this checker's own if it was the first checker before.
         boolean isOwn = silence.seenBy().equals(roles.self());
         return up(
@@ -61,31 +61,31 @@ record CheckEvaluation(
                 isOwn ? Optional.empty() : Optional.of(silence.overruled(roles.self())));
     }
 
-    private Decision up(int passes, long steadyMillis, Optional<CheckResult> result) {
+    private ProbeDecision up(int passes, long steadyMillis, Optional<CheckResult> result) {
         if (history.repeats() < passes) {
-            return Decision.NOTHING;
+            return ProbeDecision.NOTHING;
         }
         if (listed.isFlapping() && now < history.since() + steadyMillis) {
-            return Decision.waitUntil(history.since() + steadyMillis);
+            return ProbeDecision.waitUntil(history.since() + steadyMillis);
         }
-        return Decision.of(listed.update(InstanceStatus.UP, result));
+        return ProbeDecision.of(listed.update(InstanceStatus.UP, result));
     }
 
-    private Decision secondFails(CheckResult silence) {
+    private ProbeDecision secondFails(CheckResult silence) {
         boolean isSure = history.failuresInARow() >= 2
                 && !(silence.waits() && history.problem().orElseThrow().isSilence())
                 && (!silence.reachedBy().equals(roles.self()) || history.reachesThreshold(check));
         return isSure && !listed.isDown() && silence.seenBy().equals(roles.first())
                 ? write(InstanceStatus.DOWN, silence.confirmed(roles.self()))
-                : Decision.NOTHING;
+                : ProbeDecision.NOTHING;
     }
 
-    private Decision firstFails(CheckProblem problem) {
+    private ProbeDecision firstFails(CheckProblem problem) {
         if (problem.isNotRun()) {
-            return Decision.of(listed.notRun(problem, roles.self()));
+            return ProbeDecision.of(listed.notRun(problem, roles.self()));
         }
         if (!history.reachesThreshold(check)) {
-            return Decision.NOTHING;
+            return ProbeDecision.NOTHING;
         }
         CheckResult own = CheckResult.of(problem, roles.self());
         if (problem.isSilence() && now < heldUntil) {
@@ -93,8 +93,9 @@ record CheckEvaluation(
         }
         return switch (listed.status()) {
             case DOWN -> staysDown(own);
-            case DRAINING -> Decision.of(newReason(own));
-            // If the metadata has no room for a result, the second checker cannot be asked to confirm the failure, because it learns
+            case DRAINING -> ProbeDecision.of(newReason(own));
+            // If the metadata has no room for a result, the second checker cannot be asked to confirm the failure,
+            // because it learns
             // of failures only from results.
             case UP, STARTING ->
                 problem.isAnswer() || !listed.hasRoomForResult() ? write(InstanceStatus.DOWN, own) : askSecond(own);
@@ -102,17 +103,17 @@ record CheckEvaluation(
     }
 
     /** Publishes the result without changing the status, so that the second checker can overrule it, and a failover need not wait. */
-    private Decision hold(CheckResult own) {
+    private ProbeDecision hold(CheckResult own) {
         boolean isShown = listed.silence()
                 .filter(shown -> !shown.reachedBy().isEmpty()
                         || (shown.waits() && shown.seenBy().equals(roles.self())))
                 .isPresent();
         return listed.status() != InstanceStatus.UP || isShown
-                ? Decision.waitUntil(heldUntil)
-                : new Decision(listed.update(InstanceStatus.UP, Optional.of(own.waiting())), heldUntil);
+                ? ProbeDecision.waitUntil(heldUntil)
+                : new ProbeDecision(listed.update(InstanceStatus.UP, Optional.of(own.waiting())), heldUntil);
     }
 
-    private Decision askSecond(CheckResult own) {
+    private ProbeDecision askSecond(CheckResult own) {
         String reachedBy = listed.silence().map(CheckResult::reachedBy).orElse("");
         if (roles.second().isEmpty() && (reachedBy.isEmpty() || reachedBy.equals(roles.self()))) {
             return write(InstanceStatus.DOWN, own);
@@ -124,22 +125,22 @@ record CheckEvaluation(
         if (listed.silence()
                 .filter(silence -> silence.seenBy().equals(roles.self()) && (!silence.waits() || now >= end))
                 .isEmpty()) {
-            return new Decision(listed.update(listed.status(), Optional.of(own)), now + SECOND_OPINION_MILLIS);
+            return new ProbeDecision(listed.update(listed.status(), Optional.of(own)), now + SECOND_OPINION_MILLIS);
         }
         if (reachedBy.equals(roles.second())) {
-            return Decision.NOTHING;
+            return ProbeDecision.NOTHING;
         }
-        return now < end ? Decision.waitUntil(end) : write(InstanceStatus.DOWN, own);
+        return now < end ? ProbeDecision.waitUntil(end) : write(InstanceStatus.DOWN, own);
     }
 
-    private Decision staysDown(CheckResult own) {
+    private ProbeDecision staysDown(CheckResult own) {
         long removal = check.removeAfter()
                 .map(time -> listed.statusSince() + time.toMillis())
                 .orElse(Long.MAX_VALUE);
         ServiceInstance instance = listed.instance();
         return now < removal
-                ? new Decision(newReason(own), removal)
-                : Decision.of(Optional.of(
+                ? new ProbeDecision(newReason(own), removal)
+                : ProbeDecision.of(Optional.of(
                         new Change.Deregister(instance.key(), instance.listing().incarnation())));
     }
 
@@ -154,7 +155,7 @@ record CheckEvaluation(
         return isNew ? listed.update(listed.status(), Optional.of(own)) : Optional.empty();
     }
 
-    private Decision write(InstanceStatus status, CheckResult result) {
-        return Decision.of(listed.update(status, Optional.of(result)));
+    private ProbeDecision write(InstanceStatus status, CheckResult result) {
+        return ProbeDecision.of(listed.update(status, Optional.of(result)));
     }
 }

@@ -5,7 +5,7 @@ import com.google.common.base.Ascii;
 import dev.muster.client.Endpoint;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.ServiceInstance;
-import dev.muster.config.check.Checkers;
+import dev.muster.config.check.CheckerNames;
 import dev.muster.config.check.ServicePatterns;
 import dev.muster.config.system.SystemNames;
 import dev.muster.sync.probe.AllowList;
@@ -25,13 +25,13 @@ public record CheckerOptions(String name, String host, String group, ServicePatt
     /** Returns the checker as the registry lists it. */
     ServiceInstance instance() {
         ServiceInstance instance = ServiceInstance.of(
-                        InstanceKey.of(SystemNames.NAMESPACE, Checkers.service(group), name))
+                        InstanceKey.of(SystemNames.NAMESPACE, CheckerNames.service(group), name))
                 // An instance needs an endpoint, but a checker has no port.
                 .endpoint(new Endpoint("none", "none", "localhost", 1))
-                .metadata(Checkers.HOST, host)
-                .metadata(Checkers.ALLOW, Ascii.truncate(allowed.toString(), MAX_SHOWN_CHARS, "..."));
+                .metadata(CheckerNames.HOST, host)
+                .metadata(CheckerNames.ALLOW, Ascii.truncate(allowed.toString(), MAX_SHOWN_CHARS, "..."));
         return services.equals(ServicePatterns.ALL)
                 ? instance
-                : instance.metadata(Checkers.SERVICES, services.toString());
+                : instance.metadata(CheckerNames.SERVICES, services.toString());
     }
 }

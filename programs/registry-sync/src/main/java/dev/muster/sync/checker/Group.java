@@ -4,7 +4,7 @@ package dev.muster.sync.checker;
 import com.google.common.hash.Hashing;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.ServiceInstance;
-import dev.muster.config.check.Checkers;
+import dev.muster.config.check.CheckerNames;
 import dev.muster.config.check.ServicePatterns;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
@@ -20,7 +20,9 @@ record Group(List<Peer> peers) {
     static Group of(List<ServiceInstance> serving) {
         return new Group(serving.stream()
                 .map(each -> new Peer(
-                        each.id(), each.metadata().getOrDefault(Checkers.HOST, ""), Checkers.services(each.metadata())))
+                        each.id(),
+                        each.metadata().getOrDefault(CheckerNames.HOST, ""),
+                        CheckerNames.services(each.metadata())))
                 .toList());
     }
 

@@ -9,7 +9,7 @@ import dev.muster.client.MusterException;
 import dev.muster.client.Registration;
 import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.ServiceView;
-import dev.muster.config.check.Checkers;
+import dev.muster.config.check.CheckerNames;
 import dev.muster.config.system.SystemNames;
 import java.time.Duration;
 import java.util.List;
@@ -38,7 +38,7 @@ final class GroupMembership {
         this.options = options;
         this.log = log;
         this.registration = client.announce(options.instance());
-        this.view = client.view(SystemNames.NAMESPACE, Checkers.service(options.group()));
+        this.view = client.view(SystemNames.NAMESPACE, CheckerNames.service(options.group()));
     }
 
     /** Returns whether the group has changed. Throws if the registration has ended permanently. */

@@ -10,7 +10,7 @@ import dev.muster.config.check.CheckResult;
 import dev.muster.config.check.InvalidCheckException;
 import dev.muster.sync.reconcile.DeclaredInstance;
 import dev.muster.sync.reconcile.PackedInstance;
-import dev.muster.sync.reconcile.Reserved;
+import dev.muster.sync.reconcile.ReservedNameRules;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +35,7 @@ record Declaration(PackedInstance declared, boolean namesWeight) implements Decl
     @Override
     public ServiceInstance over(ServiceInstance listed) {
         ServiceInstance fresh = fresh();
-        Map<String, String> metadata = Reserved.keep(listed, fresh.metadata());
+        Map<String, String> metadata = ReservedNameRules.keep(listed, fresh.metadata());
         boolean checked = fresh.metadata().containsKey(Check.METADATA_KEY);
         if (!checked) {
             metadata.remove(Check.METADATA_KEY);

@@ -5,17 +5,17 @@ import dev.muster.client.Endpoint;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.ServiceInstance;
-import dev.muster.config.Values;
+import dev.muster.config.ValueParsers;
 import dev.muster.config.check.Check;
 import dev.muster.config.check.InvalidCheckException;
-import dev.muster.config.document.Problems;
+import dev.muster.config.document.ProblemCollector;
 import dev.muster.config.document.Section;
 import dev.muster.core.Limits;
 import dev.muster.core.name.ServiceName;
-import dev.muster.sync.reconcile.InstanceRules;
+import dev.muster.sync.reconcile.InstanceValidator;
 import dev.muster.sync.reconcile.Owner;
 import dev.muster.sync.reconcile.PackedInstance;
-import dev.muster.sync.reconcile.Reserved;
+import dev.muster.sync.reconcile.ReservedNameRules;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,10 +31,10 @@ final class DeclarationReader {
             Pattern.compile("endpoints\\[([0-9]+)]\\.(\\w+): (.*)", Pattern.DOTALL);
 
     private final Section item;
-    private final Problems problems;
+    private final ProblemCollector problems;
     private final Map<String, Section> endpointBlocks = new LinkedHashMap<>();
 
-    DeclarationReader(Section item, Problems problems) {
+    DeclarationReader(Section item, ProblemCollector problems) {
         this.item = item;
         this.problems = problems;
     }
@@ -50,7 +50,7 @@ final class DeclarationReader {
                 .endpoints(endpoints())
                 .zone(item.get("zone", "", Function.identity()))
                 .version(item.get("version", "", Function.identity()))
-                .weight(item.get("weight", ServiceInstance.DEFAULT_WEIGHT, Values.number(1, Limits.MAX_WEIGHT)))
+                .weight(item.get("weight", ServiceInstance.DEFAULT_WEIGHT, ValueParsers.number(1, Limits.MAX_WEIGHT)))
                 .metadata(metadata())
                 .metadata(Owner.METADATA_KEY, owner.text());
         ServiceInstance instance = item.section("check")
@@ -62,7 +62,7 @@ final class DeclarationReader {
         }
         item.reportUnknownKeys();
         if (problems.count() == earlierProblems) {
-            InstanceRules.problem(instance).ifPresent(this::reportRefusal);
+            InstanceValidator.problem(instance).ifPresent(this::reportRefusal);
         }
         return problems.count() == earlierProblems
                 ? Optional.of(new Declaration(new PackedInstance(instance), item.has("weight")))
@@ -70,7 +70,7 @@ final class DeclarationReader {
     }
 
     static String namespace(String text) {
-        if (text.isEmpty() || Reserved.isNamespace(text)) {
+        if (text.isEmpty() || ReservedNameRules.isNamespace(text)) {
             throw new IllegalArgumentException("a name other than muster and locks");
         }
         return text;
@@ -91,7 +91,7 @@ final class DeclarationReader {
                     name,
                     block.get("protocol", name, Function.identity()),
                     block.required("host", Function.identity()),
-                    block.get("port", 1, Values.number(1, Limits.MAX_PORT))));
+                    block.get("port", 1, ValueParsers.number(1, Limits.MAX_PORT))));
             block.reportUnknownKeys();
         });
         return endpoints;
@@ -100,7 +100,7 @@ final class DeclarationReader {
     private Map<String, String> metadata() {
         Optional<Section> section = item.section("metadata");
         section.ifPresent(block -> block.keys().stream()
-                .filter(Reserved::isMetadataKey)
+                .filter(ReservedNameRules::isMetadataKey)
                 .forEach(
                         key -> block.addProblem(key, "reserved (expected: a key that does not begin with 'muster.')")));
         return section.map(Section::texts).orElse(Map.of());

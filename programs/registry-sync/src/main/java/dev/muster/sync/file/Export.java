@@ -8,10 +8,10 @@ import dev.muster.client.InstanceKey;
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.check.Check;
 import dev.muster.config.system.UnitNames;
-import dev.muster.sync.reconcile.InstanceRules;
+import dev.muster.sync.reconcile.InstanceValidator;
 import dev.muster.sync.reconcile.Owner;
 import dev.muster.sync.reconcile.PackedInstance;
-import dev.muster.sync.reconcile.Reserved;
+import dev.muster.sync.reconcile.ReservedNameRules;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -72,7 +72,7 @@ public final class Export {
      * a file may have no room for the owner in its metadata.
      */
     private static Optional<String> refusal(ServiceInstance instance, Owner owner) {
-        return InstanceRules.problem(instance.metadata(Owner.METADATA_KEY, owner.text()))
+        return InstanceValidator.problem(instance.metadata(Owner.METADATA_KEY, owner.text()))
                 .map(problem -> instance.key() + ": correct it in the file, or apply will refuse it: " + problem
                         + (problem.startsWith("metadata") ? "; apply adds the entry " + Owner.METADATA_KEY : ""));
     }
@@ -147,7 +147,7 @@ public final class Export {
                     ImmutableMap.of("host", each.host(), "port", each.port(), "protocol", each.protocol()));
         }
         Map<String, String> metadata = new TreeMap<>(instance.metadata());
-        metadata.keySet().removeIf(Reserved::isMetadataKey);
+        metadata.keySet().removeIf(ReservedNameRules::isMetadataKey);
 
         Map<String, Object> item = new LinkedHashMap<>();
         item.put("service", instance.service());

@@ -5,11 +5,11 @@ import dev.muster.client.InstanceKey;
 import dev.muster.config.FileProblem;
 import dev.muster.config.UnreadableFileException;
 import dev.muster.config.Yaml;
-import dev.muster.config.document.Problems;
+import dev.muster.config.document.ProblemCollector;
 import dev.muster.config.document.Section;
 import dev.muster.core.name.ServiceName;
-import dev.muster.sync.reconcile.Mode;
 import dev.muster.sync.reconcile.Owner;
+import dev.muster.sync.reconcile.ReconcileOption;
 import dev.muster.sync.reconcile.Reconciler;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,7 +43,7 @@ public final class InstanceFiles {
     private final Set<Owner> owners = new HashSet<>();
     private final List<Declaration> declarations = new ArrayList<>();
     private final Map<InstanceKey, String> places = new HashMap<>();
-    private final List<Problems> problemsOfFiles = new ArrayList<>();
+    private final List<ProblemCollector> problemsOfFiles = new ArrayList<>();
     private final Set<Path> visited = new HashSet<>();
     private final List<Path> passedOver = new ArrayList<>();
 
@@ -79,7 +79,7 @@ public final class InstanceFiles {
 
     /** Adds the content of a stream, which the caller closes. */
     public void add(String name, InputStream input) {
-        Problems problems = problemsOf(name);
+        ProblemCollector problems = problemsOf(name);
         try {
             boolean isEmpty = true;
             for (Node root : Yaml.readAll(input)) {
@@ -121,13 +121,13 @@ public final class InstanceFiles {
      *
      * @throws IllegalStateException if there are {@link #problems}
      */
-    public Reconciler reconciler(Set<Mode> modes) {
+    public Reconciler reconciler(Set<ReconcileOption> modes) {
         if (!problems().isEmpty()) {
             throw new IllegalStateException("the files are faulty: " + problems());
         }
-        Set<Mode> all = new HashSet<>(modes);
+        Set<ReconcileOption> all = new HashSet<>(modes);
         if (!skipped().isEmpty()) {
-            all.add(Mode.INPUT_SKIPPED);
+            all.add(ReconcileOption.INPUT_SKIPPED);
         }
         return new Reconciler(owners, declarations, all);
     }
@@ -156,7 +156,7 @@ public final class InstanceFiles {
         }
     }
 
-    private void addRoot(String name, Node root, Problems problems) {
+    private void addRoot(String name, Node root, ProblemCollector problems) {
         if (!(root instanceof MappingNode mapping)) {
             problems.add(Section.line(root), "not a block " + CONTENT);
             return;
@@ -169,7 +169,7 @@ public final class InstanceFiles {
         }
     }
 
-    private void addDocument(String name, Section top, Problems problems) {
+    private void addDocument(String name, Section top, ProblemCollector problems) {
         Stream.of("owner", "instances")
                 .filter(key -> !top.has(key))
                 .forEach(key -> top.addProblem(key, "missing " + CONTENT));
@@ -202,8 +202,8 @@ public final class InstanceFiles {
         problemsOf(name).add("cannot be read: " + FileProblem.reason(cause));
     }
 
-    private Problems problemsOf(String name) {
-        Problems problems = new Problems(name);
+    private ProblemCollector problemsOf(String name) {
+        ProblemCollector problems = new ProblemCollector(name);
         problemsOfFiles.add(problems);
         return problems;
     }

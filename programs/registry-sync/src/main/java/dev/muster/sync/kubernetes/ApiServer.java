@@ -66,10 +66,10 @@ public final class ApiServer implements KubernetesApi, AutoCloseable {
     @Override
     public CompletableFuture<String> list(String namespace, Consumer<Slice> receiver) {
         return start(call -> {
-            Answers.Page page = new Answers.Page("", "");
+            ApiResponseParser.Page page = new ApiResponseParser.Page("", "");
             do {
                 String query = "limit=" + PAGE_SIZE + labels() + parameter("continue", page.continuation());
-                page = Answers.page(call.get(namespace, query), receiver);
+                page = ApiResponseParser.page(call.get(namespace, query), receiver);
             } while (!page.continuation().isEmpty());
             return page.version();
         });
@@ -83,7 +83,7 @@ public final class ApiServer implements KubernetesApi, AutoCloseable {
         return start(call -> {
             InputStream events = call.get(namespace, query);
             accepted.run();
-            return Answers.events(events, version, receiver);
+            return ApiResponseParser.events(events, version, receiver);
         });
     }
 
@@ -91,7 +91,7 @@ public final class ApiServer implements KubernetesApi, AutoCloseable {
     public CompletableFuture<Boolean> probe(String namespace) {
         return start(call -> {
             AtomicBoolean hasSlice = new AtomicBoolean();
-            var unused = Answers.page(call.get(namespace, "limit=1"), slice -> hasSlice.set(true));
+            var unused = ApiResponseParser.page(call.get(namespace, "limit=1"), slice -> hasSlice.set(true));
             return hasSlice.get();
         });
     }
@@ -168,7 +168,7 @@ public final class ApiServer implements KubernetesApi, AutoCloseable {
                     client().send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
             keep(response.body());
             if (response.statusCode() != HttpURLConnection.HTTP_OK) {
-                throw KubernetesException.ofStatus(response.statusCode(), Answers.message(response.body()));
+                throw KubernetesException.ofStatus(response.statusCode(), ApiResponseParser.message(response.body()));
             }
             return response.body();
         }

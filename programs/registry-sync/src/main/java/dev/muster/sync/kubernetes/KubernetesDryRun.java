@@ -3,14 +3,14 @@ package dev.muster.sync.kubernetes;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import dev.muster.client.ServiceInstance;
-import dev.muster.config.Values;
+import dev.muster.config.ValueParsers;
 import dev.muster.core.name.ServiceName;
 import dev.muster.sync.reconcile.CatalogReader;
 import dev.muster.sync.sites.CopiedService;
 import dev.muster.sync.sites.KubernetesSettings;
+import dev.muster.sync.sites.MirrorSettings;
 import dev.muster.sync.sites.Site;
 import dev.muster.sync.sites.SiteFailure;
-import dev.muster.sync.sites.Sites;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,9 +49,9 @@ public final class KubernetesDryRun {
      * Returns the Services with pods to copy, from the namespaces that have not failed. Their slices stay charged to
      * the budget. Blocks.
      */
-    public List<CopiedService> run(Sites sites, SliceBudget budget, Consumer<SiteFailure> failures) {
+    public List<CopiedService> run(MirrorSettings sites, SliceBudget budget, Consumer<SiteFailure> failures) {
         List<ServiceName> found = new ArrayList<>();
-        for (String namespace : Pods.namespaces(site)) {
+        for (String namespace : SitePodFollower.namespaces(site)) {
             SliceTable table = new SliceTable(site::selects, budget);
             try {
                 read(namespace, table);
@@ -74,7 +74,7 @@ public final class KubernetesDryRun {
     /** After {@link #run}, compares the pods with the local services that they would join. Blocks, and throws if a read fails. */
     public List<String> portMismatches(CatalogReader local) {
         return withRule.entrySet().stream()
-                .map(pods -> Pods.portMismatch(
+                .map(pods -> SitePodFollower.portMismatch(
                         pods.getKey(),
                         pods.getValue(),
                         local.ofServices(Stream.of(pods.getKey())).toList()))
@@ -117,7 +117,7 @@ public final class KubernetesDryRun {
         } catch (TimeoutException e) {
             call.cancel(false);
             throw KubernetesException.outage(
-                    "no answer from the API server " + settings.address() + " within " + Values.text(limit));
+                    "no answer from the API server " + settings.address() + " within " + ValueParsers.text(limit));
         } catch (ExecutionException e) {
             throw e.getCause() instanceof KubernetesException failure ? failure : new IllegalStateException(e);
         }

@@ -4,10 +4,10 @@ package dev.muster.sync.mirror;
 import dev.muster.client.Change;
 import dev.muster.client.ServiceInstance;
 import dev.muster.sync.reconcile.DeclaredInstance;
-import dev.muster.sync.reconcile.InstanceRules;
-import dev.muster.sync.reconcile.Mode;
+import dev.muster.sync.reconcile.InstanceValidator;
 import dev.muster.sync.reconcile.Owner;
 import dev.muster.sync.reconcile.Plan;
+import dev.muster.sync.reconcile.ReconcileOption;
 import dev.muster.sync.reconcile.Reconciler;
 import dev.muster.sync.reconcile.Step;
 import java.util.ArrayList;
@@ -27,7 +27,8 @@ import java.util.Set;
  * @param omissions a line for each instance that is left out
  */
 record Comparison(List<Change> changes, List<String> omissions) {
-    private static final Set<Mode> MODES = Set.of(Mode.ADOPT, Mode.PRUNE, Mode.CONFIRMED);
+    private static final Set<ReconcileOption> MODES =
+            Set.of(ReconcileOption.ADOPT, ReconcileOption.PRUNE, ReconcileOption.CONFIRMED);
 
     /** A wanted instance that replaces all values of the listed one, because the mirror owns them all. */
     private record Exactly(ServiceInstance fresh) implements DeclaredInstance {
@@ -63,7 +64,7 @@ record Comparison(List<Change> changes, List<String> omissions) {
         Set<Owner> owners = new HashSet<>();
         Set<String> foreign = new HashSet<>();
         for (ServiceInstance instance : listed) {
-            if (Copies.isMaintained(instance)) {
+            if (InstanceCopier.isMaintained(instance)) {
                 owners.add(Owner.of(instance).orElseThrow());
             } else {
                 foreign.add(instance.id());
@@ -74,7 +75,7 @@ record Comparison(List<Change> changes, List<String> omissions) {
         for (ServiceInstance instance : wanted) {
             Optional<String> problem = foreign.contains(instance.id())
                     ? Optional.of("a local instance has this id; give that one another id")
-                    : InstanceRules.problem(instance).map(text -> text + "; this counts " + Owner.METADATA_KEY);
+                    : InstanceValidator.problem(instance).map(text -> text + "; this counts " + Owner.METADATA_KEY);
             problem.ifPresentOrElse(
                     text -> omissions.add(instance.key() + " is not written: " + text),
                     () -> possible.add(new Exactly(instance)));

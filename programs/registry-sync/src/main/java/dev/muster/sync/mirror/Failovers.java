@@ -3,11 +3,11 @@ package dev.muster.sync.mirror;
 
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.site.FailoverReport;
-import dev.muster.config.site.Mirrors;
+import dev.muster.config.site.MirrorNames;
 import dev.muster.config.system.SystemNames;
 import dev.muster.core.name.ServiceName;
 import dev.muster.sync.sites.FailoverRule;
-import dev.muster.sync.sites.Sites;
+import dev.muster.sync.sites.MirrorSettings;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,10 +27,10 @@ import java.util.stream.Stream;
  * the log warn if the pods and the own instances of a service share no endpoint name.
  */
 final class Failovers {
-    static final ServiceName REPORTS = new ServiceName(SystemNames.NAMESPACE, Mirrors.FAILOVERS);
+    static final ServiceName REPORTS = new ServiceName(SystemNames.NAMESPACE, MirrorNames.FAILOVERS);
 
-    private final Sites sites;
-    private final List<Source> sources;
+    private final MirrorSettings sites;
+    private final List<SiteCopyPolicy> sources;
     private final FollowedCluster local;
     private final MirrorLog log;
 
@@ -42,7 +42,7 @@ final class Failovers {
 
     private boolean isActive;
 
-    Failovers(Sites sites, List<Source> sources, FollowedCluster local, MirrorLog log) {
+    Failovers(MirrorSettings sites, List<SiteCopyPolicy> sources, FollowedCluster local, MirrorLog log) {
         this.sites = sites;
         this.sources = sources;
         this.local = local;
@@ -122,13 +122,13 @@ final class Failovers {
 
     private int countOwn(ServiceName service, List<ServiceInstance> listed) {
         return (int) local.takingRequests(service, listed).stream()
-                .filter(instance -> !Copies.isCopy(instance))
+                .filter(instance -> !InstanceCopier.isCopy(instance))
                 .count();
     }
 
     List<ServiceInstance> reports() {
         return running.values().stream()
-                .map(report -> Copies.report(REPORTS, report.service().replace('/', ':'), report.metadata()))
+                .map(report -> InstanceCopier.report(REPORTS, report.service().replace('/', ':'), report.metadata()))
                 .toList();
     }
 
@@ -193,14 +193,15 @@ final class Failovers {
     }
 
     private Stream<Offer> offers(ServiceName service, List<ServiceInstance> listed, long now) {
-        List<ServiceInstance> own =
-                listed.stream().filter(instance -> !Copies.isCopy(instance)).toList();
+        List<ServiceInstance> own = listed.stream()
+                .filter(instance -> !InstanceCopier.isCopy(instance))
+                .toList();
         return sources.stream().map(source -> source.offer(service, own, now));
     }
 
     private static List<String> sitesIn(List<ServiceInstance> listed) {
         return listed.stream()
-                .flatMap(instance -> Copies.siteInService(instance).stream())
+                .flatMap(instance -> InstanceCopier.siteInService(instance).stream())
                 .distinct()
                 .toList();
     }

@@ -9,7 +9,7 @@ import dev.muster.client.ServiceView;
 import dev.muster.config.check.CheckResult;
 import dev.muster.core.name.ServiceName;
 import dev.muster.sync.follow.ServiceFollower;
-import dev.muster.sync.sites.Sites;
+import dev.muster.sync.sites.MirrorSettings;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,7 +43,7 @@ final class FollowedCluster {
     private Set<ServiceName> listed = Set.of();
     private long listedAt = NEVER;
 
-    FollowedCluster(Mirror.Connection cluster, Predicate<ServiceName> selection, Sites sites) {
+    FollowedCluster(Mirror.Connection cluster, Predicate<ServiceName> selection, MirrorSettings sites) {
         this.follower = new ServiceFollower(
                 cluster.client(),
                 () -> beginListing(cluster),

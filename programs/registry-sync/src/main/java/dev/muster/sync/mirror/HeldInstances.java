@@ -89,7 +89,7 @@ final class HeldInstances {
 
     private CompletableFuture<Found> search(ServiceSummary summary, ServiceSnapshot list) {
         Map<Long, List<ServiceInstance>> byLease = list.all().stream()
-                .filter(instance -> instance.listing().lease() != 0 && !Copies.isCopy(instance))
+                .filter(instance -> instance.listing().lease() != 0 && !InstanceCopier.isCopy(instance))
                 .collect(Collectors.groupingBy(instance -> instance.listing().lease()));
         Queue<String> ids = new ConcurrentLinkedQueue<>();
         CompletableFuture<Void> done = CompletableFuture.completedFuture(null);

@@ -5,13 +5,13 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.MusterLock;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceSummary;
-import dev.muster.config.Values;
-import dev.muster.config.site.Mirrors;
+import dev.muster.config.ValueParsers;
+import dev.muster.config.site.MirrorNames;
 import dev.muster.core.name.ServiceName;
-import dev.muster.sync.kubernetes.Pods;
-import dev.muster.sync.reconcile.Reserved;
+import dev.muster.sync.kubernetes.SitePodFollower;
+import dev.muster.sync.reconcile.ReservedNameRules;
+import dev.muster.sync.sites.MirrorSettings;
 import dev.muster.sync.sites.Site;
-import dev.muster.sync.sites.Sites;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +48,7 @@ public final class Mirror {
     /**
      * The connection to one cluster.
      *
-     * @param client for the local cluster, its session has {@link Sites#stale} as its ttl
+     * @param client for the local cluster, its session has {@link MirrorSettings#stale} as its ttl
      * @param lister starts a linearizable listing of all services
      */
     public record Connection(MusterClient client, Supplier<CompletableFuture<List<ServiceSummary>>> lister) {}
@@ -69,13 +69,13 @@ public final class Mirror {
             Consumer<MusterLock> releaser,
             Consumer<String> log) {}
 
-    private final Sites sites;
+    private final MirrorSettings sites;
     private final LongSupplier nanoTime;
     private final long startNanos;
     private final MirrorLog log;
     private final FollowedCluster local;
     private final MirrorLeadership tenure;
-    private final List<Source> sources = new ArrayList<>();
+    private final List<SiteCopyPolicy> sources = new ArrayList<>();
     private final List<SiteReporter> reporters = new ArrayList<>();
     private final Failovers failovers;
     private final ServiceWriter writer;
@@ -86,10 +86,10 @@ public final class Mirror {
 
     /** Begins to follow the clusters. Waits for none of them. {@code pods} is called for Kubernetes sites, {@code others} for the rest. */
     public Mirror(
-            Sites sites,
+            MirrorSettings sites,
             Connection home,
             Function<Site, Connection> others,
-            Function<Site, Pods> pods,
+            Function<Site, SitePodFollower> pods,
             Platform platform) {
         this.sites = sites;
         this.nanoTime = platform.nanoTime();
@@ -99,16 +99,16 @@ public final class Mirror {
                 home, name -> sites.isForCopies(name) || sites.ruleOf(name).isPresent(), sites);
         this.tenure = new MirrorLeadership(home.client(), local, platform.id(), platform.releaser());
         for (Site site : sites.all()) {
-            Origin origin = site.kubernetes().isPresent()
-                    ? new KubernetesOrigin(site, sites, pods.apply(site), local, log)
-                    : new MusterOrigin(new FollowedCluster(others.apply(site), site::selects, sites), local);
-            Source source = new Source(site, sites, origin, local);
+            RemoteSite origin = site.kubernetes().isPresent()
+                    ? new RemoteKubernetesSite(site, sites, pods.apply(site), local, log)
+                    : new RemoteMusterSite(new FollowedCluster(others.apply(site), site::selects, sites), local);
+            SiteCopyPolicy source = new SiteCopyPolicy(site, sites, origin, local);
             sources.add(source);
             reporters.add(new SiteReporter(source, sites, local, platform.wallClock(), log));
         }
         this.failovers = new Failovers(sites, sources, local, log);
         this.writer = new ServiceWriter(home.client(), local, tenure, this::wanted, sites::isForCopies);
-        log.tell("this mirror stands by until it has the lock " + Mirrors.LOCK);
+        log.tell("this mirror stands by until it has the lock " + MirrorNames.LOCK);
     }
 
     /**
@@ -153,7 +153,7 @@ public final class Mirror {
     }
 
     private void changedHere(ServiceName service, long now) {
-        for (Source source : sources) {
+        for (SiteCopyPolicy source : sources) {
             source.site().originalOf(service).ifPresent(original -> {
                 source.track(original, now);
                 changedAt(source, original);
@@ -168,13 +168,13 @@ public final class Mirror {
 
     private void warnOfOwnInstances(Site site, ServiceName forCopies, long now) {
         local.known(forCopies).stream()
-                .filter(instance -> !Copies.isCopy(instance))
+                .filter(instance -> !InstanceCopier.isCopy(instance))
                 .findFirst()
                 .ifPresent(
                         own -> log.warn("the name of the site " + site.name(), site.sharedNamespace(own.key()), now));
     }
 
-    private void changedAt(Source source, ServiceName service) {
+    private void changedAt(SiteCopyPolicy source, ServiceName service) {
         compareSoon(source.site().copyOf(service));
         if (failovers.follow(service)) {
             compareSoon(service);
@@ -183,7 +183,7 @@ public final class Mirror {
 
     private void compareSoon(ServiceName service) {
         boolean isReport = service.equals(SiteReporter.REPORTS) || service.equals(Failovers.REPORTS);
-        if (isActive && (isReport || !Reserved.isNamespace(service.namespace()))) {
+        if (isActive && (isReport || !ReservedNameRules.isNamespace(service.namespace()))) {
             writer.compareSoon(service);
         }
     }
@@ -202,16 +202,16 @@ public final class Mirror {
     }
 
     private void warn(long now) {
-        for (Source source : sources) {
+        for (SiteCopyPolicy source : sources) {
             if (isActive && source.hasStaleCopies()) {
                 log.warn(
                         "removing stale copies of the site " + source.site().name(),
-                        "it has not confirmed them for " + Values.text(sites.staleOf(source.site())),
+                        "it has not confirmed them for " + ValueParsers.text(sites.staleOf(source.site())),
                         now);
             }
         }
         tenure.problem().ifPresent(problem -> log.warn("waiting for the local registry", problem.detail(), now));
-        writer.problem(service -> Reserved.isNamespace(service.namespace()))
+        writer.problem(service -> ReservedNameRules.isNamespace(service.namespace()))
                 .ifPresent(problem -> log.warn("reports are missing", problem, now));
     }
 
@@ -222,7 +222,7 @@ public final class Mirror {
                 .toList();
         List<String> named = sites.all().stream().map(Site::name).sorted().toList();
         sites.lackOf(reported, failovers.reported()).ifPresent(lack -> log.warn("the file", lack, now));
-        if (now > 2 * Source.CONTACT_MILLIS && !reported.isEmpty() && !reported.equals(named)) {
+        if (now > 2 * SiteCopyPolicy.CONTACT_MILLIS && !reported.isEmpty() && !reported.equals(named)) {
             log.warn(
                     "the active mirror has other sites",
                     reported + " (expected: " + named + "); give all mirrors of this cluster the same file",
@@ -239,7 +239,7 @@ public final class Mirror {
         if (service.equals(Failovers.REPORTS)) {
             return failovers.reports();
         }
-        for (Source source : sources) {
+        for (SiteCopyPolicy source : sources) {
             Optional<ServiceName> original = source.site().originalOf(service);
             if (original.isPresent()) {
                 // Track the service now, because the view may have a list that has not been passed on yet.

@@ -7,7 +7,7 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.MusterLock;
 import dev.muster.client.Registration;
-import dev.muster.config.site.Mirrors;
+import dev.muster.config.site.MirrorNames;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** The lock that makes one mirror of a site the active one, and the lease that its copies have. Not thread-safe. */
 final class MirrorLeadership {
     private static final LockRequest LOCK =
-            LockRequest.of(Mirrors.LOCK).ttl(Duration.ofSeconds(10)).maxWait(Duration.ofHours(1));
+            LockRequest.of(MirrorNames.LOCK).ttl(Duration.ofSeconds(10)).maxWait(Duration.ofHours(1));
     private static final long RETRY_MILLIS = 1_000;
 
     private final MusterClient client;
@@ -41,7 +41,7 @@ final class MirrorLeadership {
         this.local = local;
         this.id = id;
         this.releaser = releaser;
-        this.registration = client.announce(Copies.report(MirrorLeases.SERVICE, id, Map.of()));
+        this.registration = client.announce(InstanceCopier.report(MirrorLeases.SERVICE, id, Map.of()));
         local.follower().pin(MirrorLeases.SERVICE);
     }
 
@@ -112,7 +112,8 @@ final class MirrorLeadership {
                 && local.known(MirrorLeases.SERVICE).stream()
                         .noneMatch(each -> each.id().equals(name))) {
             nextRecording = now + RETRY_MILLIS;
-            recording = client.writeAsync(Change.registerIfAbsent(Copies.report(MirrorLeases.SERVICE, name, Map.of())));
+            recording = client.writeAsync(
+                    Change.registerIfAbsent(InstanceCopier.report(MirrorLeases.SERVICE, name, Map.of())));
         }
     }
 

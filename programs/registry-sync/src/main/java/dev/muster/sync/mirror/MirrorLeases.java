@@ -4,7 +4,7 @@ package dev.muster.sync.mirror;
 import dev.muster.client.Position;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceSnapshot;
-import dev.muster.config.site.Mirrors;
+import dev.muster.config.site.MirrorNames;
 import dev.muster.config.system.SystemNames;
 import dev.muster.core.name.ServiceName;
 import java.util.LinkedHashSet;
@@ -32,7 +32,7 @@ final class MirrorLeases {
      * The service in which each mirror process registers an instance to learn its lease, because a client does not
      * expose the lease of its session.
      */
-    static final ServiceName SERVICE = new ServiceName(SystemNames.NAMESPACE, Mirrors.LEASES);
+    static final ServiceName SERVICE = new ServiceName(SystemNames.NAMESPACE, MirrorNames.LEASES);
 
     private static final int MAX_LEASES = 1_024;
 
@@ -65,7 +65,7 @@ final class MirrorLeases {
     /** Returns the instances of a list. Each one with the lease of a mirror gets an owner entry that marks it as the mirror's. */
     List<ServiceInstance> mark(ServiceSnapshot list) {
         return list.all().stream()
-                .map(each -> leases.contains(Lease.of(list.position(), each)) ? Copies.marked(each) : each)
+                .map(each -> leases.contains(Lease.of(list.position(), each)) ? InstanceCopier.marked(each) : each)
                 .toList();
     }
 }

@@ -6,10 +6,10 @@ import dev.muster.client.MusterClient;
 import dev.muster.host.DaemonThreads;
 import dev.muster.sync.daemon.DaemonLoop;
 import dev.muster.sync.kubernetes.KubernetesApi;
-import dev.muster.sync.kubernetes.Pods;
+import dev.muster.sync.kubernetes.SitePodFollower;
 import dev.muster.sync.kubernetes.SliceBudget;
+import dev.muster.sync.sites.MirrorSettings;
 import dev.muster.sync.sites.Site;
-import dev.muster.sync.sites.Sites;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.UUID;
@@ -34,13 +34,13 @@ public final class RunningMirror implements AutoCloseable {
     /**
      * Starts a mirror. Waits for no cluster.
      *
-     * @param local its session has {@link Sites#stale} as its ttl. Closing this client removes all copies at once
+     * @param local its session has {@link MirrorSettings#stale} as its ttl. Closing this client removes all copies at once
      * @param others has a client for each cluster of Muster
      * @param apiServers has one for each cluster of Kubernetes
      * @param log takes lines for the operator, on a thread of its own
      */
     public RunningMirror(
-            Sites sites,
+            MirrorSettings sites,
             MusterClient local,
             Function<Site, MusterClient> others,
             Function<Site, KubernetesApi> apiServers,
@@ -57,7 +57,7 @@ public final class RunningMirror implements AutoCloseable {
                 sites,
                 connection(local),
                 others.andThen(this::connection),
-                site -> new Pods(site, apiServers.apply(site), budget),
+                site -> new SitePodFollower(site, apiServers.apply(site), budget),
                 platform);
         ticks = loop.repeat(mirror::tick, Mirror.TICK_MILLIS);
     }

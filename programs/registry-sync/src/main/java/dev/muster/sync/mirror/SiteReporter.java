@@ -4,13 +4,13 @@ package dev.muster.sync.mirror;
 import com.google.common.base.Ascii;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.ServiceInstance;
-import dev.muster.config.Values;
-import dev.muster.config.site.Mirrors;
+import dev.muster.config.ValueParsers;
+import dev.muster.config.site.MirrorNames;
 import dev.muster.config.site.SiteReport;
 import dev.muster.config.system.SystemNames;
 import dev.muster.core.name.ServiceName;
+import dev.muster.sync.sites.MirrorSettings;
 import dev.muster.sync.sites.SiteFailure;
-import dev.muster.sync.sites.Sites;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Describes the contact with one site, for the registry and the log. Not thread-safe. */
 final class SiteReporter {
-    static final ServiceName REPORTS = new ServiceName(SystemNames.NAMESPACE, Mirrors.SITES);
+    static final ServiceName REPORTS = new ServiceName(SystemNames.NAMESPACE, MirrorNames.SITES);
 
     private static final int MAX_PROBLEM_CHARS = 600;
     private static final String NOT_LISTED = "its services cannot be listed, so new ones are not found";
     private static final String RESTORED = "it was restored from a backup, so removals wait for "
             + RestoreGuard.WAIT_MILLIS / 1000 + " s; copies of instances that are gone stay listed until then";
 
-    private final Source source;
-    private final Sites sites;
+    private final SiteCopyPolicy source;
+    private final MirrorSettings sites;
     private final FollowedCluster local;
     private final Supplier<Instant> wallClock;
     private final MirrorLog log;
@@ -47,7 +47,12 @@ final class SiteReporter {
      */
     private record Outage(Optional<Instant> since, String reason, boolean isRefusal) {}
 
-    SiteReporter(Source source, Sites sites, FollowedCluster local, Supplier<Instant> wallClock, MirrorLog log) {
+    SiteReporter(
+            SiteCopyPolicy source,
+            MirrorSettings sites,
+            FollowedCluster local,
+            Supplier<Instant> wallClock,
+            MirrorLog log) {
         this.source = source;
         this.sites = sites;
         this.local = local;
@@ -57,7 +62,7 @@ final class SiteReporter {
     }
 
     /**
-     * Passes the active mirror's report about this site to the {@link Source}, so that this standby mirror can continue
+     * Passes the active mirror's report about this site to the {@link SiteCopyPolicy}, so that this standby mirror can continue
      * from it after a takeover.
      */
     void standBy(long now) {
@@ -65,7 +70,7 @@ final class SiteReporter {
     }
 
     void update(long now, ServiceWriter writer) {
-        boolean hasContact = now - source.lastContact() < Source.CONTACT_MILLIS;
+        boolean hasContact = now - source.lastContact() < SiteCopyPolicy.CONTACT_MILLIS;
         if (hasContact && !hadContact) {
             contactSince = now;
             hasLoggedRefusal = false;
@@ -106,7 +111,7 @@ final class SiteReporter {
         Optional<SiteFailure> listing = source.lastingListingFailure(now);
         if (listing.isEmpty()) {
             log.clear(subject, "the problem has ended");
-        } else if (now - contactSince >= Source.CONTACT_MILLIS) {
+        } else if (now - contactSince >= SiteCopyPolicy.CONTACT_MILLIS) {
             // A listing failure is reported only after the contact has lasted for a while, because an earlier failure
             // may still stem from the outage. Only the log has the reason, which changes with each attempt.
             log.warn(subject, NOT_LISTED + ": " + listing.get().text(), now);
@@ -121,7 +126,7 @@ final class SiteReporter {
 
     private Optional<SiteReport> withoutContact(long now) {
         Optional<SiteFailure> failure = source.failure(now);
-        if (failure.isEmpty() && now < Source.CONTACT_MILLIS) {
+        if (failure.isEmpty() && now < SiteCopyPolicy.CONTACT_MILLIS) {
             return Optional.empty();
         }
         String reason = failure.map(SiteFailure::text).orElse("no node sends current lists");
@@ -157,7 +162,7 @@ final class SiteReporter {
                 hasContact,
                 sites.all().indexOf(source.site()) + 1,
                 (int) source.services().stream().filter(source::hasCopies).count(),
-                Values.text(sites.staleOf(source.site())),
+                ValueParsers.text(sites.staleOf(source.site())),
                 lastContact,
                 Ascii.truncate(problem, MAX_PROBLEM_CHARS, "...").replaceAll("[^ -~]", " "),
                 source.epoch(),
@@ -167,7 +172,7 @@ final class SiteReporter {
     /** Returns the report that should be listed; empty before anything is known. */
     Optional<ServiceInstance> wanted() {
         return own.or(this::listed)
-                .map(report -> Copies.report(REPORTS, name(), report.metadata())
+                .map(report -> InstanceCopier.report(REPORTS, name(), report.metadata())
                         .status(report.hasContact() ? InstanceStatus.UP : InstanceStatus.DOWN));
     }
 

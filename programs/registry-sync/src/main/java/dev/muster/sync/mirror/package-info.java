@@ -19,7 +19,7 @@
  * different, so a mirror that takes over registers each copy again, keeping its incarnation. The lock is not used for
  * fencing: a late write of the previous mirror is just another difference, which the next comparison corrects.
  *
- * <p>An {@code Origin} hides the kind of a site. For Kubernetes, {@code NamespaceFollower} lists and watches, and
+ * <p>An {@code RemoteSite} hides the kind of a site. For Kubernetes, {@code NamespaceFollower} lists and watches, and
  * {@code ServicePods} turns slices into instances.
  *
  * <h2>Failover between sites is a write</h2>

@@ -3,7 +3,7 @@ package dev.muster.sync.notify;
 
 import dev.muster.client.HealthAdmin.Problem;
 import dev.muster.client.HealthAdmin.Severity;
-import dev.muster.sync.notify.Announced.Incident;
+import dev.muster.sync.notify.AnnouncedProblems.Incident;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -61,12 +61,12 @@ final class MessagePolicy {
      *
      * @param announced the state after the message
      */
-    record Decision(Announced announced, Optional<Message> message) {}
+    record Decision(AnnouncedProblems announced, Optional<Message> message) {}
 
     /** The problems of one cause and severity. */
     private record Topic(String cause, boolean isCritical) {}
 
-    private final Durations durations = new Durations(END_WAIT);
+    private final ProblemDurationTracker durations = new ProblemDurationTracker(END_WAIT);
 
     /** Since when each open incident has had no problem. */
     private final Map<Topic, Instant> quietSince = new HashMap<>();
@@ -77,7 +77,7 @@ final class MessagePolicy {
      * @param isComplete false if the registry has not answered, or has omitted problems; then no incident ends
      * @param isAuthor whether this notifier was the last to write the shared record of announcements
      */
-    Decision step(Announced before, List<Problem> problems, boolean isComplete, boolean isAuthor, Instant now) {
+    Decision step(AnnouncedProblems before, List<Problem> problems, boolean isComplete, boolean isAuthor, Instant now) {
         List<Problem> serious = problems.stream()
                 .filter(problem -> problem.severity() != Severity.NOTE)
                 .toList();
@@ -117,14 +117,15 @@ final class MessagePolicy {
             }
         });
         if (starts.isEmpty() && ends.isEmpty()) {
-            return new Decision(new Announced(List.copyOf(open.values()), before.ended()), Optional.empty());
+            return new Decision(new AnnouncedProblems(List.copyOf(open.values()), before.ended()), Optional.empty());
         }
         return new Decision(
-                new Announced(List.copyOf(open.values()), recent(ended, now)), Optional.of(Message.of(starts, ends)));
+                new AnnouncedProblems(List.copyOf(open.values()), recent(ended, now)),
+                Optional.of(Message.of(starts, ends)));
     }
 
-    private static boolean isSideEffect(Problem problem, Announced announced) {
-        String cause = Announced.digest(problem.cause());
+    private static boolean isSideEffect(Problem problem, AnnouncedProblems announced) {
+        String cause = AnnouncedProblems.digest(problem.cause());
         return problem.severity() == Severity.WARNING
                 && announced.open().stream()
                         .anyMatch(incident ->
@@ -135,7 +136,7 @@ final class MessagePolicy {
             Topic topic, Incident incident, List<Problem> problems, boolean isComplete, Duration extra, Instant now) {
         boolean lasts = problems.stream()
                 .filter(problem -> !incident.isCritical() || problem.severity() == Severity.CRITICAL)
-                .anyMatch(problem -> incident.problems().contains(Announced.digest(problem.id()))
+                .anyMatch(problem -> incident.problems().contains(AnnouncedProblems.digest(problem.id()))
                         || topicOf(problem).equals(topic)
                         || topic.cause().equals(FURTHER_CAUSES));
         if (lasts || !isComplete) {
@@ -149,7 +150,7 @@ final class MessagePolicy {
     /** Says that an incident has ended. A problem that is only less severe now, as in maintenance, is not called resolved. */
     private static String describeEnd(Incident incident, List<Problem> problems) {
         return problems.stream()
-                .filter(problem -> incident.problems().contains(Announced.digest(problem.id())))
+                .filter(problem -> incident.problems().contains(AnnouncedProblems.digest(problem.id())))
                 .findFirst()
                 .map(problem -> "NO LONGER URGENT: " + problem.text())
                 .orElse("RESOLVED: " + incident.summary());
@@ -167,7 +168,7 @@ final class MessagePolicy {
         Map<Topic, List<Problem>> groups = new LinkedHashMap<>();
         for (Problem problem : problems) {
             Topic topic = topicOf(problem);
-            if (!(topic.isCritical() ? critical : all).contains(Announced.digest(problem.id()))) {
+            if (!(topic.isCritical() ? critical : all).contains(AnnouncedProblems.digest(problem.id()))) {
                 if (!topics.contains(topic) && topics.size() >= MAX_INCIDENTS) {
                     topic = new Topic(FURTHER_CAUSES, topic.isCritical());
                 }
@@ -204,7 +205,7 @@ final class MessagePolicy {
         Set<String> problems = new HashSet<>(incident.problems());
         added.stream()
                 .limit(Math.max(0, MAX_PROBLEMS_PER_INCIDENT - problems.size()))
-                .forEach(problem -> problems.add(Announced.digest(problem.id())));
+                .forEach(problem -> problems.add(AnnouncedProblems.digest(problem.id())));
         return new Incident(
                 incident.cause(),
                 incident.isCritical(),
@@ -224,6 +225,6 @@ final class MessagePolicy {
     }
 
     private static Topic topicOf(Problem problem) {
-        return new Topic(Announced.digest(problem.cause()), problem.severity() == Severity.CRITICAL);
+        return new Topic(AnnouncedProblems.digest(problem.cause()), problem.severity() == Severity.CRITICAL);
     }
 }

@@ -39,7 +39,7 @@ public final class Notifier {
      * The announced problems: the content of the newest shared note, plus the changes whose messages are still in the
      * outbox.
      */
-    private Announced announced = Announced.NOTHING;
+    private AnnouncedProblems announced = AnnouncedProblems.NOTHING;
 
     private @Nullable Instant unreadableSince;
     private boolean isShareRefused;
@@ -66,7 +66,8 @@ public final class Notifier {
         outbox.deliverNext();
         // The shared note is updated only when all messages are delivered, so that another notifier takes over from one
         // that cannot deliver.
-        if (outbox.isEmpty() && (shared.author().isEmpty() || !announced.equals(Announced.parse(shared.content())))) {
+        if (outbox.isEmpty()
+                && (shared.author().isEmpty() || !announced.equals(AnnouncedProblems.parse(shared.content())))) {
             shared = new Note(shared.version() + 1, name, announced.toJson());
             exchangeNotes();
         }
@@ -129,10 +130,10 @@ public final class Notifier {
             Note newest = registry.share(shared, name, outbox.isFailing());
             isShareRefused = false;
             if (newest.isNewerThan(shared)) {
-                Announced theirs = Announced.parse(newest.content());
+                AnnouncedProblems theirs = AnnouncedProblems.parse(newest.content());
                 // The outbox is cleared only if the content differs. A newer note with the same content has only
                 // another author, so nobody has sent the queued messages.
-                if (!theirs.equals(Announced.parse(shared.content()))) {
+                if (!theirs.equals(AnnouncedProblems.parse(shared.content()))) {
                     announced = theirs;
                     outbox.clear();
                 }

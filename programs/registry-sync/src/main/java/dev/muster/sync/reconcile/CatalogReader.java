@@ -9,7 +9,7 @@ import dev.muster.client.LookupResult;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.ServiceInstance;
-import dev.muster.config.site.Mirrors;
+import dev.muster.config.site.MirrorNames;
 import dev.muster.core.name.ServiceName;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -41,7 +41,7 @@ public final class CatalogReader {
     }
 
     /**
-     * Returns all instances, without those of {@link Reserved} namespaces. The stream reads a few services at a time while it is consumed.
+     * Returns all instances, without those of {@link ReservedNameRules} namespaces. The stream reads a few services at a time while it is consumed.
      *
      * @param namespace empty for all
      * @throws MusterException if any read fails; so does the stream
@@ -50,10 +50,10 @@ public final class CatalogReader {
         return ofServices(services(namespace));
     }
 
-    /** Returns the services outside of {@link Reserved} namespaces. {@code namespace} is empty for all namespaces. */
+    /** Returns the services outside of {@link ReservedNameRules} namespaces. {@code namespace} is empty for all namespaces. */
     public Stream<ServiceName> services(String namespace) {
         return client.services(namespace, consistency)
-                .filter(service -> !Reserved.isNamespace(service.namespace()))
+                .filter(service -> !ReservedNameRules.isNamespace(service.namespace()))
                 .map(service -> new ServiceName(service.namespace(), service.service()));
     }
 
@@ -86,7 +86,7 @@ public final class CatalogReader {
         List<ServiceInstance> leased = all.instances().stream()
                 .filter(each -> each.takesCalls()
                         && each.listing().lease() != 0
-                        && Mirrors.origin(each.metadata()).isEmpty())
+                        && MirrorNames.origin(each.metadata()).isEmpty())
                 .toList();
         return leased.size() > all.held()
                 || leased.stream()

@@ -7,7 +7,7 @@ import dev.muster.client.InstanceUpdate;
 import dev.muster.client.MusterException;
 import dev.muster.client.MusterException.Fate;
 import dev.muster.client.MusterException.Reason;
-import dev.muster.config.site.Mirrors;
+import dev.muster.config.site.MirrorNames;
 import dev.muster.core.name.ServiceName;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Enforces {@link Mode#KEEP_SERVICES} atomically with a batch of removals. For each affected service, the batch gets an empty update of
+ * Enforces {@link ReconcileOption#KEEP_SERVICES} atomically with a batch of removals. For each affected service, the batch gets an empty update of
  * an instance that stays. The update changes nothing, but it fails the whole batch if another writer has removed or drained that
  * instance. Stateless.
  */
@@ -44,7 +44,7 @@ final class LastInstanceGuard {
         Map<ServiceName, Change> conditions = new LinkedHashMap<>();
         catalog.ofServices(mustServe.keySet().stream())
                 .filter(other -> !removed.contains(other.key())
-                        && Mirrors.origin(other.metadata()).isEmpty())
+                        && MirrorNames.origin(other.metadata()).isEmpty())
                 .forEach(other -> {
                     ServiceName service = RemovalGuard.serviceOf(other.key());
                     boolean anyWillDo = !mustServe.getOrDefault(service, false);

@@ -2,7 +2,7 @@
 package dev.muster.sync.reconcile;
 
 import dev.muster.client.ServiceInstance;
-import dev.muster.config.site.Mirrors;
+import dev.muster.config.site.MirrorNames;
 import dev.muster.reserved.ReservedNames;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * @param text the value of the owner entry in the instance's metadata, such as {@code file:databases}
  */
 public record Owner(String text) {
-    public static final String METADATA_KEY = Mirrors.OWNER_KEY;
+    public static final String METADATA_KEY = MirrorNames.OWNER_KEY;
 
     private static final String FILE = "file:";
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9._-]{0,62}");

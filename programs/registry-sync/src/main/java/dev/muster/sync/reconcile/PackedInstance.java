@@ -6,7 +6,7 @@ import dev.muster.client.InstanceKey;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.Listing;
 import dev.muster.client.ServiceInstance;
-import dev.muster.config.Packing;
+import dev.muster.config.PackedText;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,7 +22,8 @@ public final class PackedInstance {
     private final String values;
 
     public PackedInstance(ServiceInstance instance) {
-        Packing.Writer out = new Packing.Writer().number(instance.endpoints().size());
+        PackedText.Writer out =
+                new PackedText.Writer().number(instance.endpoints().size());
         for (Endpoint each : instance.endpoints()) {
             out.text(each.name()).text(each.protocol()).text(each.host()).number(each.port());
         }
@@ -52,7 +53,7 @@ public final class PackedInstance {
 
     /** Returns a new instance that is equal to the original. */
     public ServiceInstance unpack() {
-        Packing.Reader in = new Packing.Reader(values);
+        PackedText.Reader in = new PackedText.Reader(values);
         List<Endpoint> endpoints = new ArrayList<>();
         for (int left = in.integer(); left > 0; left--) {
             endpoints.add(new Endpoint(in.text(), in.text(), in.text(), in.integer()));

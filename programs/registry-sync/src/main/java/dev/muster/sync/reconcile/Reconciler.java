@@ -24,11 +24,11 @@ import java.util.stream.Stream;
 public final class Reconciler {
     private final Set<Owner> owners;
     private final Map<InstanceKey, DeclaredInstance> wanted = new LinkedHashMap<>();
-    private final Set<Mode> modes;
+    private final Set<ReconcileOption> modes;
     private final long lease;
 
     /** Creates a reconciler for direct writes. {@code wanted} has all instances that these owners should have, with distinct keys. */
-    public Reconciler(Set<Owner> owners, List<? extends DeclaredInstance> wanted, Set<Mode> modes) {
+    public Reconciler(Set<Owner> owners, List<? extends DeclaredInstance> wanted, Set<ReconcileOption> modes) {
         this(owners, wanted, modes, 0);
     }
 
@@ -37,7 +37,8 @@ public final class Reconciler {
      *
      * @param lease the lease of that session, or 0 for direct writes. Instances of the owners that have another lease are moved to it
      */
-    public Reconciler(Set<Owner> owners, List<? extends DeclaredInstance> wanted, Set<Mode> modes, long lease) {
+    public Reconciler(
+            Set<Owner> owners, List<? extends DeclaredInstance> wanted, Set<ReconcileOption> modes, long lease) {
         this.lease = lease;
         this.owners = Set.copyOf(owners);
         this.modes = Set.copyOf(modes);
@@ -70,10 +71,10 @@ public final class Reconciler {
      * {@link #services}.
      */
     boolean prunes() {
-        return modes.contains(Mode.PRUNE);
+        return modes.contains(ReconcileOption.PRUNE);
     }
 
-    boolean has(Mode mode) {
+    boolean has(ReconcileOption mode) {
         return modes.contains(mode);
     }
 
@@ -91,12 +92,12 @@ public final class Reconciler {
             return Optional.of(
                     "its program has registered it with a lease or as a client of Consul; choose another id");
         }
-        if (!Owner.of(before).equals(Owner.of(after)) && !modes.contains(Mode.ADOPT)) {
+        if (!Owner.of(before).equals(Owner.of(after)) && !modes.contains(ReconcileOption.ADOPT)) {
             return Optional.of(
                     Owner.of(before).map(owner -> "belongs to " + owner).orElse("has no owner") + " (expected: "
                             + Owner.of(after).orElseThrow() + "); take it over with --adopt");
         }
-        return InstanceRules.problem(needsRegistration(before, after) ? ZeroWeight.encode(after) : after);
+        return InstanceValidator.problem(needsRegistration(before, after) ? ZeroWeightEncoding.encode(after) : after);
     }
 
     private boolean belongsToItsProgram(ServiceInstance listed) {
@@ -132,7 +133,8 @@ public final class Reconciler {
             DeclaredInstance each = wanted.get(before.key());
             if (each != null) {
                 missing.remove(each.key());
-                ServiceInstance after = each.over(ZeroWeight.decode(before)).listing(before.listing());
+                ServiceInstance after =
+                        each.over(ZeroWeightEncoding.decode(before)).listing(before.listing());
                 guard.keeps(after);
                 obstacle(before, after).ifPresent(text -> conflicts.put(each.key(), each.key() + ": " + text));
                 if (!after.equals(before) || changesLease(before)) {

@@ -114,12 +114,12 @@ public final class Reconciliation {
     private void write(List<Step> steps) {
         // Removals are the last steps. With KEEP_SERVICES they get batches of their own, after all other steps: a new
         // instance may turn out to be in maintenance, so the guard has to read it from the registry.
-        int unguarded = reconciler.has(Mode.KEEP_SERVICES) ? kept(steps) : steps.size();
+        int unguarded = reconciler.has(ReconcileOption.KEEP_SERVICES) ? kept(steps) : steps.size();
         writeBatches(steps.subList(0, unguarded));
         for (List<Step> removals : Lists.partition(steps.subList(unguarded, steps.size()), MAX_GUARDED_REMOVALS)) {
             requireCurrent(removals);
             List<Change> batch = new ArrayList<>(Lists.transform(removals, Step::change));
-            batch.addAll(LastInstanceGuard.conditions(catalog, removals, reconciler.has(Mode.CONFIRMED)));
+            batch.addAll(LastInstanceGuard.conditions(catalog, removals, reconciler.has(ReconcileOption.CONFIRMED)));
             writer.accept(batch);
             confirmed += removals.size();
         }

@@ -9,7 +9,7 @@ import dev.muster.client.InstanceStatus;
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.check.Check;
 import dev.muster.config.check.CheckResult;
-import dev.muster.config.site.Mirrors;
+import dev.muster.config.site.MirrorNames;
 import dev.muster.core.name.ServiceName;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -32,7 +32,7 @@ final class RemovalGuard {
     /** One line for each removal that is refused, and for each that is only reported. */
     record Findings(List<String> obstacles, List<String> warnings) {}
 
-    private final Set<Mode> modes;
+    private final Set<ReconcileOption> modes;
     private final Predicate<ServiceName> hasLiveLease;
     private final Multiset<Owner> own = HashMultiset.create();
     private final Multiset<Owner> removedOfOwner = LinkedHashMultiset.create();
@@ -49,7 +49,7 @@ final class RemovalGuard {
      * Creates a guard. {@code hasLiveLease} tells whether a service has an instance that takes calls under an unexpired lease; see
      * {@link CatalogReader#hasLiveLease}. It is called only if a warning depends on the answer.
      */
-    RemovalGuard(Set<Mode> modes, Predicate<ServiceName> hasLiveLease) {
+    RemovalGuard(Set<ReconcileOption> modes, Predicate<ServiceName> hasLiveLease) {
         this.modes = modes;
         this.hasLiveLease = hasLiveLease;
     }
@@ -64,14 +64,14 @@ final class RemovalGuard {
      * from another site: a copy is no substitute for local instances.
      */
     void ignores(ServiceInstance foreign) {
-        if (Mirrors.origin(foreign.metadata()).isEmpty()) {
+        if (MirrorNames.origin(foreign.metadata()).isEmpty()) {
             keeps(foreign);
         }
     }
 
     /** Records an instance as it will be listed after the run. */
     void keeps(ServiceInstance after) {
-        if (modes.contains(Mode.PRUNE)) {
+        if (modes.contains(ReconcileOption.PRUNE)) {
             remaining.add(serviceOf(after.key()));
             if (isUp(after)) {
                 served.add(serviceOf(after.key()));
@@ -103,7 +103,7 @@ final class RemovalGuard {
         if (failure.isPresent() || before.status() == InstanceStatus.DOWN) {
             String removal = before.key() + ": this removes a check that fails"
                     + failure.map(result -> " (" + result.text() + ")").orElse("") + ", so nothing keeps calls away";
-            if (modes.contains(Mode.PRUNE) && !modes.contains(Mode.CONFIRMED)) {
+            if (modes.contains(ReconcileOption.PRUNE) && !modes.contains(ReconcileOption.CONFIRMED)) {
                 findings.obstacles().add(removal + "; if the file is complete, add --yes");
             } else {
                 findings.warnings().add(removal);
@@ -125,7 +125,7 @@ final class RemovalGuard {
 
     private void judgeOwner(Owner owner, int removed) {
         int all = own.count(owner);
-        if (all >= MIN_GUARDED_INSTANCES && removed * 2 > all && !modes.contains(Mode.CONFIRMED)) {
+        if (all >= MIN_GUARDED_INSTANCES && removed * 2 > all && !modes.contains(ReconcileOption.CONFIRMED)) {
             findings.obstacles()
                     .add(owner + ": this removes " + removed + " of its " + all
                             + " instances (expected: at most half); if no file is missing, add --yes");
@@ -139,9 +139,9 @@ final class RemovalGuard {
         }
         String removal = service + ": this removes the service, with its "
                 + (removed == 1 ? "only instance" : removed + " instances");
-        if (modes.contains(Mode.KEEP_SERVICES)) {
+        if (modes.contains(ReconcileOption.KEEP_SERVICES)) {
             findings.obstacles().add(removal + "; if no file is missing or cut, omit --keep-services");
-        } else if (modes.contains(Mode.INPUT_SKIPPED) && !modes.contains(Mode.CONFIRMED)) {
+        } else if (modes.contains(ReconcileOption.INPUT_SKIPPED) && !modes.contains(ReconcileOption.CONFIRMED)) {
             findings.obstacles().add(removal + "; if no skipped entry declares it, add --yes");
         } else {
             findings.warnings().add(removal);
@@ -160,7 +160,7 @@ final class RemovalGuard {
                     .add(service + ": this leaves no reliable instance: each remaining one that is up has the weight 0"
                             + " or a held lease; 'muster explain' shows which");
         }
-        if (modes.contains(Mode.INPUT_SKIPPED)) {
+        if (modes.contains(ReconcileOption.INPUT_SKIPPED)) {
             doubt(
                     service + ": this removes " + removed + " of its instances, and an entry was skipped",
                     "if no skipped entry declares them");
@@ -173,7 +173,7 @@ final class RemovalGuard {
     }
 
     private void doubt(String removal, String condition) {
-        if (modes.contains(Mode.KEEP_SERVICES) && !modes.contains(Mode.CONFIRMED)) {
+        if (modes.contains(ReconcileOption.KEEP_SERVICES) && !modes.contains(ReconcileOption.CONFIRMED)) {
             findings.obstacles().add(removal + "; " + condition + ", add --yes");
         } else {
             findings.warnings().add(removal);

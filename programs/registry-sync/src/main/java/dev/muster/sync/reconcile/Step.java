@@ -84,7 +84,7 @@ public final class Step {
 
     /**
      * Whether the write reaches only an intermediate state, so that another comparison has to follow. For example, the weight 0 needs a
-     * registration and then an update; see {@link ZeroWeight}.
+     * registration and then an update; see {@link ZeroWeightEncoding}.
      */
     boolean isPartial() {
         return change() instanceof Change.Register register && !after().equals(Optional.of(register.instance()));
@@ -97,7 +97,8 @@ public final class Step {
 
     private Change replacement(Listing listing, ServiceInstance wanted) {
         if (!isUpdate) {
-            return new Change.Register(ZeroWeight.encode(withoutOutdatedPass(listing, wanted)), listing.incarnation());
+            return new Change.Register(
+                    ZeroWeightEncoding.encode(withoutOutdatedPass(listing, wanted)), listing.incarnation());
         }
         InstanceUpdate update = InstanceUpdate.none()
                 .status(wanted.status())

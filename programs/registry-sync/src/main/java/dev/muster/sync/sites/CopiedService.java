@@ -16,13 +16,13 @@ import java.util.stream.Stream;
  */
 public record CopiedService(String site, String service, String copy, String failover) {
     /** Returns those services of a site's listing that the mirror would copy. */
-    public static List<CopiedService> select(Sites sites, Site site, Stream<ServiceSummary> listing) {
+    public static List<CopiedService> select(MirrorSettings sites, Site site, Stream<ServiceSummary> listing) {
         return selectNamed(
                 sites, site, listing.map(summary -> new ServiceName(summary.namespace(), summary.service())));
     }
 
     /** Returns those of the named services of a site that the mirror would copy. */
-    public static List<CopiedService> selectNamed(Sites sites, Site site, Stream<ServiceName> names) {
+    public static List<CopiedService> selectNamed(MirrorSettings sites, Site site, Stream<ServiceName> names) {
         return names.filter(site::selects)
                 .map(name -> new CopiedService(
                         site.name(),

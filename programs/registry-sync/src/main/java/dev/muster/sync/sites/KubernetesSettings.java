@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.sync.sites;
 
-import dev.muster.config.Values;
+import dev.muster.config.ValueParsers;
 import dev.muster.config.document.Section;
 import dev.muster.core.Limits;
 import java.net.URI;
@@ -41,8 +41,8 @@ public record KubernetesSettings(String address, String labels, Family family, D
         return new KubernetesSettings(
                 site.required(KEY, text -> address(text.equals(IN_CLUSTER) ? ownCluster(environment) : text)),
                 site.get("labels", "", text -> text),
-                site.get("family", Family.IPV4, Values.oneOf(Family.class)),
-                site.get("stale", DEFAULT_STALE, Values.duration(minStale, MAX_STALE)));
+                site.get("family", Family.IPV4, ValueParsers.oneOf(Family.class)),
+                site.get("stale", DEFAULT_STALE, ValueParsers.duration(minStale, MAX_STALE)));
     }
 
     private static String ownCluster(Map<String, String> environment) {

@@ -4,7 +4,7 @@ package dev.muster.sync.sites;
 import dev.muster.client.InstanceKey;
 import dev.muster.config.check.ServicePatterns;
 import dev.muster.core.name.ServiceName;
-import dev.muster.sync.reconcile.Reserved;
+import dev.muster.sync.reconcile.ReservedNameRules;
 import dev.muster.tls.TlsFiles;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +35,8 @@ public record Site(
 
     /** Whether this service of the site is copied. */
     public boolean selects(ServiceName service) {
-        return !Reserved.isNamespace(service.namespace()) && services.matches(service.namespace(), service.service());
+        return !ReservedNameRules.isNamespace(service.namespace())
+                && services.matches(service.namespace(), service.service());
     }
 
     /**

@@ -21,7 +21,7 @@ public final class AnswerParsers {
     public static Parser lists() {
         return Parser.ofBytes(
                         "slices",
-                        bytes -> !Answers.page(new ByteArrayInputStream(bytes), AnswerParsers::map)
+                        bytes -> !ApiResponseParser.page(new ByteArrayInputStream(bytes), AnswerParsers::map)
                                 .version()
                                 .isEmpty())
                 .refusingWith(KubernetesException.class)
@@ -32,7 +32,7 @@ public final class AnswerParsers {
     public static Parser watches() {
         return Parser.ofBytes(
                         "slice-events",
-                        bytes -> !Answers.events(new ByteArrayInputStream(bytes), "1", AnswerParsers::map)
+                        bytes -> !ApiResponseParser.events(new ByteArrayInputStream(bytes), "1", AnswerParsers::map)
                                 .isEmpty())
                 .refusingWith(KubernetesException.class)
                 .upTo(MAX_BYTES)

@@ -14,9 +14,9 @@ import dev.muster.support.ScriptedKubernetes.Answer;
 import dev.muster.support.ScriptedKubernetes.Request;
 import dev.muster.sync.probe.TargetCertificate;
 import dev.muster.sync.sites.KubernetesSettings;
+import dev.muster.sync.sites.MirrorSettings;
 import dev.muster.sync.sites.Site;
 import dev.muster.sync.sites.SiteFailure;
-import dev.muster.sync.sites.Sites;
 import dev.muster.tls.TlsCredentials;
 import dev.muster.tls.TlsFiles;
 import java.io.IOException;
@@ -131,7 +131,7 @@ final class ApiServerTest {
     void dryRunGivesUpOnASilentBody() {
         answers.add(new Answer(200, "{", true));
         List<SiteFailure> failures = new ArrayList<>();
-        Sites sites = new Sites(List.of(site), Duration.ZERO, Duration.ZERO, List.of());
+        MirrorSettings sites = new MirrorSettings(List.of(site), Duration.ZERO, Duration.ZERO, List.of());
 
         assertThat(new KubernetesDryRun(site, api, Duration.ofSeconds(1), warning -> {})
                         .run(sites, SliceBudget.ofHeap(), failures::add))

@@ -11,7 +11,7 @@ import dev.muster.client.Endpoint;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.ServiceInstance;
 import dev.muster.core.name.ServiceName;
-import dev.muster.sync.reconcile.InstanceRules;
+import dev.muster.sync.reconcile.InstanceValidator;
 import dev.muster.sync.sites.KubernetesSettings;
 import java.util.List;
 import java.util.Map;
@@ -78,9 +78,9 @@ final class ServicePodsTest {
                 .instances()
                 .get(0);
 
-        assertThat(InstanceRules.problem(instance)).isEmpty();
-        assertThat(Pods.address(instance.endpoint("http")))
-                .isEqualTo(Pods.address(new Endpoint("a", "a", "2001:DB8:0:0:0:0:0:1", 80)));
+        assertThat(InstanceValidator.problem(instance)).isEmpty();
+        assertThat(SitePodFollower.address(instance.endpoint("http")))
+                .isEqualTo(SitePodFollower.address(new Endpoint("a", "a", "2001:DB8:0:0:0:0:0:1", 80)));
         assertThat(of(new Slice("a", ORDERS, "FQDN", List.of(PORT), targets))).isEqualTo(ServicePods.NONE);
     }
 

@@ -64,7 +64,7 @@ final class ReconciliationTest {
     private final String name = UUID.randomUUID().toString();
 
     private Consumer<List<Change>> writer = CLIENT::writeAllDirect;
-    private Set<Mode> modes = Set.of(Mode.PRUNE, Mode.CONFIRMED);
+    private Set<ReconcileOption> modes = Set.of(ReconcileOption.PRUNE, ReconcileOption.CONFIRMED);
 
     @AfterAll
     static void close() {
@@ -200,7 +200,7 @@ final class ReconciliationTest {
 
     @Test
     void instanceInMaintenanceDoesNotKeepAService() {
-        modes = Set.of(Mode.PRUNE, Mode.KEEP_SERVICES);
+        modes = Set.of(ReconcileOption.PRUNE, ReconcileOption.KEEP_SERVICES);
         file("i", 2, "").run();
         CLIENT.maintenance().start(MaintenanceScope.instance(InstanceKey.of(name, "i0")), "");
         CLIENT.maintenance().start(MaintenanceScope.instance(InstanceKey.of(name, "new0")), "");
@@ -216,7 +216,7 @@ final class ReconciliationTest {
 
     @Test
     void removalFailsIfTheRemainingInstanceDrainsJustBeforeTheWrite() {
-        modes = Set.of(Mode.PRUNE, Mode.KEEP_SERVICES);
+        modes = Set.of(ReconcileOption.PRUNE, ReconcileOption.KEEP_SERVICES);
         file("i", 3, "").run();
         List<ServiceInstance> staying = listed().subList(0, 2);
         file("i", 2, "").run();
@@ -229,7 +229,7 @@ final class ReconciliationTest {
 
     @Test
     void survivorWithoutWeightIsAWarningButNoObstacle() {
-        modes = Set.of(Mode.PRUNE, Mode.KEEP_SERVICES);
+        modes = Set.of(ReconcileOption.PRUNE, ReconcileOption.KEEP_SERVICES);
         file("i", 1, "").run();
         CLIENT.writeDirect(Change.register(ServiceInstance.of(name, "other").endpoint("tcp", "db", 1)));
         assertThat(file("i", 0, "").compare().warnings()).isEmpty();
@@ -248,7 +248,7 @@ final class ReconciliationTest {
 
     @Test
     void survivorsWithAHeldLeaseAreAWarningButNoObstacle() {
-        modes = Set.of(Mode.PRUNE, Mode.KEEP_SERVICES);
+        modes = Set.of(ReconcileOption.PRUNE, ReconcileOption.KEEP_SERVICES);
         file("i", 1, "").run();
         registerWithoutKeepAlives(4);
         await().until(() -> CLIENT.lookup(name).held() == 4);

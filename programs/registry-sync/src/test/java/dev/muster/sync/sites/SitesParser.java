@@ -3,24 +3,24 @@ package dev.muster.sync.sites;
 
 import dev.muster.config.TextFile;
 import dev.muster.config.UnreadableFileException;
-import dev.muster.config.document.Problems;
+import dev.muster.config.document.ProblemCollector;
 import dev.muster.support.fuzz.Parser;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** Gives the fuzz target in {@code probe} access to {@link SitesFile}, without the files that it names. */
+/** Gives the fuzz target in {@code probe} access to {@link MirrorSettingsReader}, without the files that it names. */
 public final class SitesParser {
     private SitesParser() {}
 
     public static Parser create() {
         return Parser.ofBytes(
                         "sites",
-                        bytes -> SitesFile.parse(
+                        bytes -> MirrorSettingsReader.parse(
                                         Path.of("sites.yaml"),
                                         TextFile.decode(bytes),
                                         Map.of(),
                                         (file, warnings) -> () -> "token",
-                                        new Problems("sites.yaml"))
+                                        new ProblemCollector("sites.yaml"))
                                 .isPresent())
                 .upTo(Parser.YAML_BYTES)
                 .refusingWith(UnreadableFileException.class)

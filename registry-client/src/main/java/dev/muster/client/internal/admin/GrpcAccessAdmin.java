@@ -13,7 +13,7 @@ import dev.muster.client.Member;
 import dev.muster.client.MusterException;
 import dev.muster.client.Permission;
 import dev.muster.client.Principal;
-import dev.muster.client.internal.connection.Calls;
+import dev.muster.client.internal.connection.ApplicationCalls;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.v1.AccessGrpc;
 import dev.muster.v1.ChangeAccessRequest;
@@ -44,12 +44,12 @@ public final class GrpcAccessAdmin implements AccessAdmin {
 
     private static final String PERMISSION_PREFIX = "PERMISSION_";
 
-    private final Calls calls;
+    private final ApplicationCalls calls;
     private final BlockingCalls blocking;
     private final Supplier<List<Member>> members;
     private final SecureRandom random = new SecureRandom();
 
-    public GrpcAccessAdmin(Calls calls, BlockingCalls blocking, Supplier<List<Member>> members) {
+    public GrpcAccessAdmin(ApplicationCalls calls, BlockingCalls blocking, Supplier<List<Member>> members) {
         this.calls = calls;
         this.blocking = blocking;
         this.members = members;

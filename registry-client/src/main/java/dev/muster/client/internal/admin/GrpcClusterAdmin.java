@@ -14,9 +14,9 @@ import dev.muster.client.NodeAnswer;
 import dev.muster.client.NodeStatus;
 import dev.muster.client.StateHash;
 import dev.muster.client.TakenSnapshot;
-import dev.muster.client.internal.connection.Calls;
+import dev.muster.client.internal.connection.ApplicationCalls;
 import dev.muster.client.internal.loop.BlockingCalls;
-import dev.muster.client.internal.mapping.Pages;
+import dev.muster.client.internal.mapping.PagedSpliterator;
 import dev.muster.v1.AddMemberRequest;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.GetQuotaRequest;
@@ -49,11 +49,11 @@ public final class GrpcClusterAdmin implements ClusterAdmin {
     private static final StatusRequest WITH_BACKUP_NEED =
             StatusRequest.newBuilder().setWithBackupNeed(true).build();
 
-    private final Calls calls;
+    private final ApplicationCalls calls;
     private final BlockingCalls blocking;
     private final List<String> endpoints;
 
-    public GrpcClusterAdmin(Calls calls, BlockingCalls blocking, List<String> endpoints) {
+    public GrpcClusterAdmin(ApplicationCalls calls, BlockingCalls blocking, List<String> endpoints) {
         this.calls = calls;
         this.blocking = blocking;
         this.endpoints = endpoints;
@@ -172,7 +172,8 @@ public final class GrpcClusterAdmin implements ClusterAdmin {
 
     @Override
     public Stream<LeaseStatus> leases() {
-        return Pages.stream(this::leasePage, ListLeasesResponse::getLeasesList, ListLeasesResponse::getNextPageToken)
+        return PagedSpliterator.stream(
+                        this::leasePage, ListLeasesResponse::getLeasesList, ListLeasesResponse::getNextPageToken)
                 .map(ClusterMapper::lease);
     }
 

@@ -5,12 +5,12 @@ import dev.muster.client.Consistency;
 import dev.muster.client.FleetAdmin;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.Position;
-import dev.muster.client.internal.connection.Calls;
+import dev.muster.client.internal.connection.ApplicationCalls;
 import dev.muster.client.internal.event.EventMapper;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.mapping.InstanceMapper;
 import dev.muster.client.internal.mapping.MessageMapper;
-import dev.muster.client.internal.mapping.Pages;
+import dev.muster.client.internal.mapping.PagedSpliterator;
 import dev.muster.status.HealthRank;
 import dev.muster.v1.AcknowledgeLossesRequest;
 import dev.muster.v1.Coverage;
@@ -43,11 +43,11 @@ public final class GrpcFleetAdmin implements FleetAdmin {
 
     private record Page<T>(Header header, Coverage coverage, List<T> entries, String next) {}
 
-    private final Calls calls;
+    private final ApplicationCalls calls;
     private final BlockingCalls blocking;
     private final String defaultNamespace;
 
-    public GrpcFleetAdmin(Calls calls, BlockingCalls blocking, String defaultNamespace) {
+    public GrpcFleetAdmin(ApplicationCalls calls, BlockingCalls blocking, String defaultNamespace) {
         this.calls = calls;
         this.blocking = blocking;
         this.defaultNamespace = defaultNamespace;
@@ -137,7 +137,7 @@ public final class GrpcFleetAdmin implements FleetAdmin {
     private static <M, T> Report<T> readAll(
             ToLongFunction<M> rank, Function<M, T> convert, Function<String, Page<M>> read) {
         List<Page<M>> pages =
-                Pages.stream(read, page -> List.of(page), Page::next).toList();
+                PagedSpliterator.stream(read, page -> List.of(page), Page::next).toList();
         return new Report<>(
                 MessageMapper.position(pages.get(0).header()),
                 pages.stream()

@@ -5,11 +5,11 @@ import com.google.protobuf.ByteString;
 import dev.muster.client.Consistency;
 import dev.muster.client.HealthAdmin;
 import dev.muster.client.MusterException;
-import dev.muster.client.internal.connection.Calls;
+import dev.muster.client.internal.connection.ApplicationCalls;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.mapping.InstanceMapper;
 import dev.muster.client.internal.mapping.MessageMapper;
-import dev.muster.client.internal.mapping.Pages;
+import dev.muster.client.internal.mapping.PagedSpliterator;
 import dev.muster.v1.FleetGrpc;
 import dev.muster.v1.FleetUnit;
 import dev.muster.v1.ListProblemsRequest;
@@ -33,11 +33,11 @@ public final class GrpcHealthAdmin implements HealthAdmin {
     private static final int PAGE_SIZE = 1_000;
     private static final String KIND_PREFIX = "PROBLEM_KIND_";
 
-    private final Calls calls;
+    private final ApplicationCalls calls;
     private final BlockingCalls blocking;
     private final List<String> endpoints;
 
-    public GrpcHealthAdmin(Calls calls, BlockingCalls blocking, List<String> endpoints) {
+    public GrpcHealthAdmin(ApplicationCalls calls, BlockingCalls blocking, List<String> endpoints) {
         this.calls = calls;
         this.blocking = blocking;
         this.endpoints = endpoints;
@@ -64,7 +64,7 @@ public final class GrpcHealthAdmin implements HealthAdmin {
                 .setUnit(unit)
                 .setPageSize(PAGE_SIZE)
                 .setRead(MessageMapper.read(consistency));
-        return Pages.stream(
+        return PagedSpliterator.stream(
                         token -> read(
                                 FleetGrpc.getListUnitsMethod(),
                                 request.setPageToken(token).build()),

@@ -8,7 +8,7 @@ import dev.muster.client.MaintenanceAdmin.Assessment;
 import dev.muster.client.MaintenanceRequest;
 import dev.muster.client.MaintenanceScope;
 import dev.muster.client.MusterException;
-import dev.muster.client.internal.connection.Calls;
+import dev.muster.client.internal.connection.ApplicationCalls;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.mapping.MessageMapper;
 import dev.muster.client.internal.mapping.UpgradeAdvice;
@@ -41,11 +41,11 @@ public final class GrpcMaintenanceAdmin implements MaintenanceAdmin {
      */
     private static final int MAX_ATTEMPTS = 60;
 
-    private final Calls calls;
+    private final ApplicationCalls calls;
     private final BlockingCalls blocking;
     private final String defaultNamespace;
 
-    public GrpcMaintenanceAdmin(Calls calls, BlockingCalls blocking, String defaultNamespace) {
+    public GrpcMaintenanceAdmin(ApplicationCalls calls, BlockingCalls blocking, String defaultNamespace) {
         this.calls = calls;
         this.blocking = blocking;
         this.defaultNamespace = defaultNamespace;

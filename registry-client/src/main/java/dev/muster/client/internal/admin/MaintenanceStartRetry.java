@@ -10,7 +10,7 @@ import dev.muster.client.MusterException.Fate;
 import dev.muster.client.MusterException.Reason;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.mapping.ErrorMapper;
-import dev.muster.client.internal.routing.Times;
+import dev.muster.client.internal.routing.RoutingTimeouts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -66,8 +66,8 @@ final class MaintenanceStartRetry {
                 }
             }
             do {
-                blocking.pause(Times.shorter(pause, timeLeft()));
-                pause = Times.shorter(pause.multipliedBy(2), LONGEST_PAUSE);
+                blocking.pause(RoutingTimeouts.shorter(pause, timeLeft()));
+                pause = RoutingTimeouts.shorter(pause.multipliedBy(2), LONGEST_PAUSE);
             } while (!timeLeft().isZero() && !mayHaveRoom());
         }
     }

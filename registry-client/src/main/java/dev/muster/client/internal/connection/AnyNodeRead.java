@@ -3,16 +3,16 @@ package dev.muster.client.internal.connection;
 
 import dev.muster.client.MusterException;
 import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
-import dev.muster.client.internal.mapping.Retry;
-import dev.muster.client.internal.routing.Times;
+import dev.muster.client.internal.mapping.RetryRule;
+import dev.muster.client.internal.routing.RoutingTimeouts;
 import dev.muster.v1.Reason;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /** A read that is tried at one node after the other. Confined to the event loop. */
-final class AnyNodeRead implements CallKind {
-    private final NodeChoice nodes;
+final class AnyNodeRead implements CallPolicy {
+    private final AttemptNodeSelector nodes;
     private final Supplier<Duration> attemptTimeout;
     private final boolean isQuick;
     private int tooOldAnswers;
@@ -22,7 +22,7 @@ final class AnyNodeRead implements CallKind {
      * Creates a read. {@code isQuick} means that a healthy node always answers at once, so the router may cancel a slow attempt and retry
      * it at another node.
      */
-    AnyNodeRead(NodeChoice nodes, Supplier<Duration> attemptTimeout, boolean isQuick) {
+    AnyNodeRead(AttemptNodeSelector nodes, Supplier<Duration> attemptTimeout, boolean isQuick) {
         this.nodes = nodes;
         this.attemptTimeout = attemptTimeout;
         this.isQuick = isQuick;
@@ -63,7 +63,9 @@ final class AnyNodeRead implements CallKind {
             return reason == Reason.REASON_UNAVAILABLE
                     || (reason == Reason.REASON_UNSUPPORTED && ++unsupportedAnswers < nodes.nodeCount());
         }
-        return reason == Reason.REASON_TOO_OLD ? ++tooOldAnswers < nodes.nodeCount() : Retry.READ.isRetryable(reason);
+        return reason == Reason.REASON_TOO_OLD
+                ? ++tooOldAnswers < nodes.nodeCount()
+                : RetryRule.READ.isRetryable(reason);
     }
 
     @Override
@@ -77,6 +79,6 @@ final class AnyNodeRead implements CallKind {
      */
     @Override
     public Duration timeLimit(Duration remaining, boolean hasLongAnswer) {
-        return hasLongAnswer ? remaining : Times.shorter(attemptTimeout.get(), remaining);
+        return hasLongAnswer ? remaining : RoutingTimeouts.shorter(attemptTimeout.get(), remaining);
     }
 }

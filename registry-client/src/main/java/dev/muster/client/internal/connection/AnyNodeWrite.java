@@ -3,7 +3,7 @@ package dev.muster.client.internal.connection;
 
 import dev.muster.client.MusterException;
 import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
-import dev.muster.client.internal.mapping.Retry;
+import dev.muster.client.internal.mapping.RetryRule;
 import dev.muster.client.internal.routing.Route;
 import dev.muster.v1.Reason;
 import io.grpc.Channel;
@@ -15,12 +15,12 @@ import java.util.function.Supplier;
  * A write through any node. It is retried if it is safe to repeat, or if the last attempt was certainly not executed. Confined to
  * the event loop.
  */
-final class AnyNodeWrite implements CallKind {
-    private final NodeChoice nodes;
+final class AnyNodeWrite implements CallPolicy {
+    private final AttemptNodeSelector nodes;
     private final Supplier<Duration> attemptTimeout;
     private final WriteAttempts attempts;
 
-    AnyNodeWrite(NodeChoice nodes, Supplier<Duration> attemptTimeout, WriteAttempts attempts) {
+    AnyNodeWrite(AttemptNodeSelector nodes, Supplier<Duration> attemptTimeout, WriteAttempts attempts) {
         this.nodes = nodes;
         this.attemptTimeout = attemptTimeout;
         this.attempts = attempts;
@@ -60,7 +60,7 @@ final class AnyNodeWrite implements CallKind {
             return reason == Reason.REASON_UNAVAILABLE && (attempts.isRepeatable() || !failure.delivered());
         }
         return reason != Reason.REASON_TOO_OLD
-                && (attempts.isRepeatable() ? Retry.READ : Retry.ANY_CALL).isRetryable(reason);
+                && (attempts.isRepeatable() ? RetryRule.READ : RetryRule.ANY_CALL).isRetryable(reason);
     }
 
     @Override

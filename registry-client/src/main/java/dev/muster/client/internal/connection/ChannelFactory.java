@@ -3,7 +3,7 @@ package dev.muster.client.internal.connection;
 
 import dev.muster.address.HostResolver;
 import dev.muster.client.internal.loop.NettyEventLoop;
-import dev.muster.client.internal.routing.Times;
+import dev.muster.client.internal.routing.RoutingTimeouts;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -71,7 +71,7 @@ public final class ChannelFactory {
                 .orElseGet(builder::usePlaintext)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
                 .eventLoopGroup(group)
-                .idleTimeout(Times.IDLE_CONNECTION.toSeconds(), TimeUnit.SECONDS)
+                .idleTimeout(RoutingTimeouts.IDLE_CONNECTION.toSeconds(), TimeUnit.SECONDS)
                 .directExecutor()
                 .intercept(interceptors)
                 .disableServiceConfigLookUp()

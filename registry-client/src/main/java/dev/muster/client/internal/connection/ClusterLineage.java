@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.client.internal.connection;
 
-import dev.muster.status.Details;
+import dev.muster.status.EventAndErrorDetails;
 import dev.muster.v1.Event;
 import dev.muster.v1.Header;
 import dev.muster.v1.Restore;
@@ -59,7 +59,7 @@ record ClusterLineage(
             List<String> ancestors = new ArrayList<>();
             Event own = null;
             for (Event restored : restores) {
-                Optional<Restore> restore = Details.restore(restored);
+                Optional<Restore> restore = EventAndErrorDetails.restore(restored);
                 if (restore.isPresent()) {
                     ancestors.add(0, restore.get().getBackupClusterId());
                     own = restore.get().getEpochOrdinal() == ordinal ? restored : null;

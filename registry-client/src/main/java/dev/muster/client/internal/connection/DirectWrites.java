@@ -23,13 +23,13 @@ public final class DirectWrites {
     private final EventLoop loop;
     private final UnaryCalls calls;
     private final Duration timeout;
-    private final AutomaticKeys keys;
+    private final IdempotencyKeyGenerator keys;
 
     DirectWrites(EventLoop loop, UnaryCalls calls, Duration timeout, RandomGenerator random) {
         this.loop = loop;
         this.calls = calls;
         this.timeout = timeout;
-        this.keys = new AutomaticKeys(loop::nanoTime, random);
+        this.keys = new IdempotencyKeyGenerator(loop::nanoTime, random);
     }
 
     /**

@@ -3,7 +3,7 @@ package dev.muster.client.internal.connection;
 
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.LagAwareTimer;
-import dev.muster.client.internal.routing.Times;
+import dev.muster.client.internal.routing.RoutingTimeouts;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.Member;
 import dev.muster.v1.MembersRequest;
@@ -94,7 +94,7 @@ public final class Discovery {
     }
 
     private void requestMembers() {
-        Duration next = Times.shorter(interval.multipliedBy(2), MAX_INTERVAL);
+        Duration next = RoutingTimeouts.shorter(interval.multipliedBy(2), MAX_INTERVAL);
         interval = next;
         requestPending = true;
         loop.whenDone(

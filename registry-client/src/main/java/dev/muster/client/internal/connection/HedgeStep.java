@@ -5,7 +5,7 @@ import dev.muster.client.MusterException;
 import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
 import dev.muster.client.internal.routing.Route;
-import dev.muster.client.internal.routing.Times;
+import dev.muster.client.internal.routing.RoutingTimeouts;
 import dev.muster.v1.Reason;
 import io.grpc.Channel;
 import java.time.Duration;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The policy for one RPC within a {@link HedgedCall}. The hedged call, not this class, selects the node and checks its cluster. The RPC
  * is retried only if the node limits the rate of requests. Cancelling its result also cancels it at the node. Confined to the event loop.
  */
-final class HedgeStep implements CallKind {
+final class HedgeStep implements CallPolicy {
     private final String address;
     private final boolean waits;
     private final boolean hasAlternative;
@@ -57,7 +57,7 @@ final class HedgeStep implements CallKind {
     @Override
     public Optional<Duration> retryAfter(String node, CallFailure failure, Duration backoff) {
         Duration requested = Duration.ofMillis(failure.error().getRetryAfterMillis());
-        return requested.isZero() ? Optional.empty() : Optional.of(Times.longer(requested, backoff));
+        return requested.isZero() ? Optional.empty() : Optional.of(RoutingTimeouts.longer(requested, backoff));
     }
 
     @Override

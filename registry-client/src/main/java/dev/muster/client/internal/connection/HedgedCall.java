@@ -7,9 +7,9 @@ import dev.muster.client.internal.loop.Backoff;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
 import dev.muster.client.internal.mapping.ErrorMapper;
-import dev.muster.client.internal.mapping.Retry;
-import dev.muster.client.internal.routing.Times;
-import dev.muster.client.internal.routing.Traffic;
+import dev.muster.client.internal.mapping.RetryRule;
+import dev.muster.client.internal.routing.RoutedTraffic;
+import dev.muster.client.internal.routing.RoutingTimeouts;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,7 +55,7 @@ final class HedgedCall<R> {
     /** The calls that were sent. */
     private final List<CompletableFuture<?>> steps = new ArrayList<>();
 
-    private final Traffic traffic = new Traffic(this::attemptAtHome);
+    private final RoutedTraffic traffic = new RoutedTraffic(this::attemptAtHome);
     private EventLoop.Timer dueTimer = EventLoop.Timer.NONE;
     private String nextAddress;
     private EventLoop.Timer nextAttempt = EventLoop.Timer.NONE;
@@ -169,13 +169,13 @@ final class HedgedCall<R> {
         if (result.isDone()) {
             return;
         }
-        if (failure instanceof MusterException refusal && Retry.HEDGED_CALL.isRetryable(refusal.reason())) {
+        if (failure instanceof MusterException refusal && RetryRule.HEDGED_CALL.isRetryable(refusal.reason())) {
             // Prefer WRONG_CLUSTER in the error message: it explains more than the nodes that do not answer.
             if (refusal.reason() == Reason.WRONG_CLUSTER || !metOtherCluster) {
                 metOtherCluster = refusal.reason() == Reason.WRONG_CLUSTER;
                 problem = refusal.detail();
             }
-            attemptAfter(Times.shorter(backoff.next(), hedgeDelay()));
+            attemptAfter(RoutingTimeouts.shorter(backoff.next(), hedgeDelay()));
             return;
         }
         nodePool.router().served(traffic);
@@ -201,7 +201,8 @@ final class HedgedCall<R> {
     }
 
     private Duration hedgeDelay() {
-        return Times.clamp(time.dividedBy(TURNS), Times.MIN_HEDGE_DELAY, Times.MAX_HEDGE_DELAY);
+        return RoutingTimeouts.clamp(
+                time.dividedBy(TURNS), RoutingTimeouts.MIN_HEDGE_DELAY, RoutingTimeouts.MAX_HEDGE_DELAY);
     }
 
     /**
@@ -211,7 +212,8 @@ final class HedgedCall<R> {
      */
     private Duration callTimeout() {
         return untilDue()
-                .plus(Times.longer(MIN_CALL_TIMEOUT, nodePool.addresses().size() == 1 ? time.dividedBy(2) : time));
+                .plus(RoutingTimeouts.longer(
+                        MIN_CALL_TIMEOUT, nodePool.addresses().size() == 1 ? time.dividedBy(2) : time));
     }
 
     /** Sends the calls of one attempt. Refuses further calls once the hedged call has ended. */

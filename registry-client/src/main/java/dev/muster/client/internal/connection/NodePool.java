@@ -7,11 +7,11 @@ import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.LagAwareTimer;
 import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
-import dev.muster.client.internal.routing.Actions;
-import dev.muster.client.internal.routing.Nodes;
+import dev.muster.client.internal.routing.NodeAddressTable;
 import dev.muster.client.internal.routing.ProbeResult;
 import dev.muster.client.internal.routing.Route;
 import dev.muster.client.internal.routing.Router;
+import dev.muster.client.internal.routing.RouterEffects;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import java.time.Duration;
@@ -36,10 +36,10 @@ public final class NodePool {
     private final Function<String, ManagedChannel> channelFactory;
     private final EventLoop loop;
     private final RandomGenerator random;
-    private final Probes probes;
+    private final NodeProber probes;
     private final Runnable refreshMembers;
     private final Router router;
-    private final TlsMismatch tlsMismatch;
+    private final TlsMismatchDetector tlsMismatch;
     private final Map<Route, NodeChannels> openChannels = new LinkedHashMap<>();
     private final List<ManagedChannel> closingChannels = new ArrayList<>();
     private EventLoop.Timer timer = EventLoop.Timer.NONE;
@@ -52,7 +52,7 @@ public final class NodePool {
             Function<String, ManagedChannel> channelFactory,
             EventLoop loop,
             RandomGenerator random,
-            Probes probes,
+            NodeProber probes,
             Runnable refreshMembers) {
         this.channelFactory = channelFactory;
         this.loop = loop;
@@ -60,14 +60,14 @@ public final class NodePool {
         this.probes = probes;
         this.refreshMembers = refreshMembers;
         this.router = new Router(endpoints, loop::nanoTime, random, new RouterActions());
-        this.tlsMismatch = new TlsMismatch(router.nodes().addresses());
+        this.tlsMismatch = new TlsMismatchDetector(router.nodes().addresses());
     }
 
     public Router router() {
         return router;
     }
 
-    /** Returns the addresses of the nodes that the client may use; see {@link Nodes#addresses}. Thread-safe. */
+    /** Returns the addresses of the nodes that the client may use; see {@link NodeAddressTable#addresses}. Thread-safe. */
     public List<String> addresses() {
         return router.nodes().addresses();
     }
@@ -114,7 +114,7 @@ public final class NodePool {
         router.heard(route);
     }
 
-    /** Returns the error for calls while there is a {@link TlsMismatch}. */
+    /** Returns the error for calls while there is a {@link TlsMismatchDetector}. */
     Optional<MusterException> tlsMismatch() {
         return tlsMismatch.failure();
     }
@@ -152,7 +152,7 @@ public final class NodePool {
         return closingChannels.stream().allMatch(ManagedChannel::isTerminated);
     }
 
-    private final class RouterActions implements Actions {
+    private final class RouterActions implements RouterEffects {
         @Override
         public void probe(Route route, Consumer<ProbeResult> result) {
             if (!closed) {

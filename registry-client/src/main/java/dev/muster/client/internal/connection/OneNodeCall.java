@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** A call with one attempt at a node that the caller has named. The node may belong to any cluster. */
-record OneNodeCall(String address, boolean isWrite) implements CallKind {
+record OneNodeCall(String address, boolean isWrite) implements CallPolicy {
     @Override
     public boolean selectsNode() {
         return false;

@@ -7,11 +7,11 @@ import dev.muster.client.internal.loop.Backoff;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
-import dev.muster.client.internal.mapping.Retry;
+import dev.muster.client.internal.mapping.RetryRule;
 import dev.muster.client.internal.routing.Route;
+import dev.muster.client.internal.routing.RoutedTraffic;
 import dev.muster.client.internal.routing.Router;
-import dev.muster.client.internal.routing.Times;
-import dev.muster.client.internal.routing.Traffic;
+import dev.muster.client.internal.routing.RoutingTimeouts;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.Error;
 import dev.muster.v1.Reason;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One unary call. Sends its attempts one after the other, reports their results to the router, and determines the fate of a call
- * that fails. Its {@link CallKind} decides about nodes, time limits and retries. Confined to the event loop.
+ * that fails. Its {@link CallPolicy} decides about nodes, time limits and retries. Confined to the event loop.
  *
  * @param <Q> the type of the request
  * @param <R> the type of the response
@@ -51,14 +51,14 @@ final class UnaryCall<Q, R> {
     private final NodePool nodePool;
     private final Router router;
     private final ClusterIdentityCheck guard;
-    private final CallKind kind;
+    private final CallPolicy kind;
     private final MethodDescriptor<Q, R> method;
     private final Q request;
     private final long startNanos;
     private final long deadline;
     private final Backoff backoff;
     private final CompletableFuture<R> answer = new CompletableFuture<>();
-    private final Traffic traffic = new Traffic(this::abandonAttempt);
+    private final RoutedTraffic traffic = new RoutedTraffic(this::abandonAttempt);
 
     /** The route of the current attempt. The next attempt begins after the end of this one. */
     private @Nullable Route route;
@@ -74,7 +74,7 @@ final class UnaryCall<Q, R> {
     private volatile boolean hasLongAnswer;
 
     /** Creates a call that ends at this time of the loop's clock. Thread-safe. */
-    UnaryCall(Context context, CallKind kind, MethodDescriptor<Q, R> method, Q request, long deadline) {
+    UnaryCall(Context context, CallPolicy kind, MethodDescriptor<Q, R> method, Q request, long deadline) {
         this.context = context;
         this.loop = context.loop();
         this.nodePool = context.nodePool();
@@ -168,7 +168,7 @@ final class UnaryCall<Q, R> {
                 address,
                 ClusterGrpc.getStatusMethod(),
                 StatusRequest.getDefaultInstance(),
-                Times.shorter(context.attemptTimeout().get(), timeLimit()),
+                RoutingTimeouts.shorter(context.attemptTimeout().get(), timeLimit()),
                 new ResponseObserver<>(
                         status -> {
                             if (!guard.admits(address, status)) {
@@ -281,7 +281,7 @@ final class UnaryCall<Q, R> {
         nodePool.answered(route());
         router.leaderNamed(route(), error.getLeader(), error.getTerm());
         boolean concernsNode =
-                Retry.ANY_CALL.isRetryable(error.getReason()) || error.getReason() == Reason.REASON_TOO_OLD;
+                RetryRule.ANY_CALL.isRetryable(error.getReason()) || error.getReason() == Reason.REASON_TOO_OLD;
         if (concernsNode && !kind.isOutrun()) {
             nodePool.failed(route(), failure);
         } else if (error.getRetryAfterMillis() > 0) {
@@ -304,7 +304,7 @@ final class UnaryCall<Q, R> {
         long remaining = deadline - loop.nanoTime();
         // Retry a write only if enough time is left for a whole attempt. An attempt that runs into the deadline would
         // turn a certain outcome into an unknown one.
-        Duration attemptTime = kind.isWrite() ? Times.MIN_ATTEMPT_TIMEOUT : Duration.ZERO;
+        Duration attemptTime = kind.isWrite() ? RoutingTimeouts.MIN_ATTEMPT_TIMEOUT : Duration.ZERO;
         if (pause.isPresent() && remaining > pause.get().plus(attemptTime).toNanos()) {
             loop.schedule(pause.get(), this::attempt);
         } else if (!kind.isWrite() && lastAnswer != null && remaining <= 0) {

@@ -3,7 +3,7 @@ package dev.muster.client.internal.connection;
 
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.mapping.ErrorMapper;
-import dev.muster.client.internal.routing.Times;
+import dev.muster.client.internal.routing.RoutingTimeouts;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.StatusRequest;
 import dev.muster.v1.StatusResponse;
@@ -21,7 +21,7 @@ import java.util.random.RandomGenerator;
 /**
  * Unary calls: reads, administration, and writes outside the session.
  *
- * <p>Each is a {@link UnaryCall} of one {@link CallKind}, and ends within the request timeout. Unless the caller names the node, a
+ * <p>Each is a {@link UnaryCall} of one {@link CallPolicy}, and ends within the request timeout. Unless the caller names the node, a
  * node outside of the {@link HomeCluster} counts as one that has failed. Thread-safe.
  */
 public final class UnaryCalls {
@@ -85,7 +85,7 @@ public final class UnaryCalls {
     public <Q, R> CompletableFuture<R> read(MethodDescriptor<Q, R> method, Q request, long deadlineNanos) {
         boolean isQuick = request instanceof StatusRequest;
         return start(
-                new AnyNodeRead(new NodeChoice(loop, nodePool), context.attemptTimeout(), isQuick),
+                new AnyNodeRead(new AttemptNodeSelector(loop, nodePool), context.attemptTimeout(), isQuick),
                 method,
                 request,
                 deadlineNanos);
@@ -94,7 +94,7 @@ public final class UnaryCalls {
     /** Returns how long a read waits for one node: a share of the request timeout, so that a hanging node leaves time for the others. */
     public Duration attemptTimeout() {
         Duration share = timeout.dividedBy(nodePool.addresses().size() + 1L);
-        return Times.longer(share, Times.MIN_ATTEMPT_TIMEOUT);
+        return RoutingTimeouts.longer(share, RoutingTimeouts.MIN_ATTEMPT_TIMEOUT);
     }
 
     /** Returns the API for writes that need other retry rules than {@link #write}. */
@@ -110,7 +110,7 @@ public final class UnaryCalls {
     /** Makes the attempts of a write. Called on the event loop, where the result completes. */
     <Q, R> CompletableFuture<R> attemptWrite(
             MethodDescriptor<Q, R> method, Q request, WriteAttempts attempts, long deadlineNanos) {
-        CallKind kind = new AnyNodeWrite(new NodeChoice(loop, nodePool), context.attemptTimeout(), attempts);
+        CallPolicy kind = new AnyNodeWrite(new AttemptNodeSelector(loop, nodePool), context.attemptTimeout(), attempts);
         UnaryCall<Q, R> call = new UnaryCall<>(context, kind, method, request, deadlineNanos);
         run(call);
         return call.answer();
@@ -135,7 +135,7 @@ public final class UnaryCalls {
     }
 
     /**
-     * Asks the node for its status. With a {@link TlsMismatch} it returns an empty status instead of failing: no node can be found,
+     * Asks the node for its status. With a {@link TlsMismatchDetector} it returns an empty status instead of failing: no node can be found,
      * and the write itself reports why.
      */
     private CompletableFuture<StatusResponse> askUnlessTlsMismatch(Node node) {
@@ -170,13 +170,13 @@ public final class UnaryCalls {
     }
 
     /**
-     * Asks a node for its status in the background, with a timeout of at least {@link Times#PROBE_TIMEOUT}. A request timeout that
+     * Asks a node for its status in the background, with a timeout of at least {@link RoutingTimeouts#PROBE_TIMEOUT}. A request timeout that
      * is shorter than the TLS handshake of a busy node would abort each attempt, and the repeated handshakes would keep that node
      * busy.
      */
     CompletableFuture<StatusResponse> probeNode(String address) {
-        long deadline =
-                loop.nanoTime() + Times.longer(timeout, Times.PROBE_TIMEOUT).toNanos();
+        long deadline = loop.nanoTime()
+                + RoutingTimeouts.longer(timeout, RoutingTimeouts.PROBE_TIMEOUT).toNanos();
         return start(
                 new OneNodeCall(address, false),
                 ClusterGrpc.getStatusMethod(),
@@ -229,7 +229,7 @@ public final class UnaryCalls {
     }
 
     /** Begins a call that ends at this time of the loop's clock. */
-    <Q, R> CompletableFuture<R> start(CallKind kind, MethodDescriptor<Q, R> method, Q request, long deadlineNanos) {
+    <Q, R> CompletableFuture<R> start(CallPolicy kind, MethodDescriptor<Q, R> method, Q request, long deadlineNanos) {
         UnaryCall<Q, R> call = new UnaryCall<>(context, kind, method, request, deadlineNanos);
         loop.execute(() -> run(call));
         return call.answer();

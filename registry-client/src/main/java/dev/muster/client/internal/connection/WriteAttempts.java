@@ -4,7 +4,7 @@ package dev.muster.client.internal.connection;
 import dev.muster.client.MusterException;
 import dev.muster.client.MusterException.Fate;
 import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
-import dev.muster.client.internal.routing.Times;
+import dev.muster.client.internal.routing.RoutingTimeouts;
 import dev.muster.reserved.AutomaticKey;
 import dev.muster.v1.Error;
 import io.grpc.Channel;
@@ -74,7 +74,7 @@ final class WriteAttempts {
      */
     Duration timeLimit(Duration share, Duration remaining) {
         Duration limit = doubt == null ? share : share.multipliedBy(2);
-        return hasKey() ? Times.shorter(limit, remaining) : remaining;
+        return hasKey() ? RoutingTimeouts.shorter(limit, remaining) : remaining;
     }
 
     /** Records the failure of an attempt that may have been sent. */

@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 import dev.muster.client.EventStream;
 import dev.muster.client.MusterException;
 import dev.muster.client.RegistryEvent;
-import dev.muster.client.internal.connection.Connections;
+import dev.muster.client.internal.connection.ConnectionComponents;
 import dev.muster.client.internal.connection.NodePool;
 import dev.muster.client.internal.connection.NodeStream;
 import dev.muster.client.internal.loop.Backoff;
@@ -15,7 +15,7 @@ import dev.muster.client.internal.loop.RestartingLoop;
 import dev.muster.client.internal.loop.Resumable;
 import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
-import dev.muster.client.internal.routing.Times;
+import dev.muster.client.internal.routing.RoutingTimeouts;
 import dev.muster.v1.Event;
 import dev.muster.v1.EventsGrpc;
 import dev.muster.v1.Reason;
@@ -46,7 +46,7 @@ final class EventFeed implements EventStream, Resumable {
     private final TailEventsRequest request;
     private final Consumer<RegistryEvent> listener;
     private final RestartingLoop loop;
-    private final Supplier<Connections> connections;
+    private final Supplier<ConnectionComponents> connections;
     private final Executor callbacks;
     private final Backoff backoff;
     private final Consumer<EventFeed> onEnd;
@@ -65,7 +65,7 @@ final class EventFeed implements EventStream, Resumable {
             TailEventsRequest request,
             Consumer<RegistryEvent> listener,
             RestartingLoop loop,
-            Supplier<Connections> connections,
+            Supplier<ConnectionComponents> connections,
             Executor callbacks,
             Consumer<EventFeed> onEnd) {
         this.request = request;
@@ -120,7 +120,7 @@ final class EventFeed implements EventStream, Resumable {
             stream = next;
             next.open(observer -> EventsGrpc.newStub(nodePool.channel(next.route()))
                     .tail(request.toBuilder().setResumeToken(receivedToken).build(), observer));
-            next.expectFrameWithin(Times.SILENCE_TIMEOUT);
+            next.expectFrameWithin(RoutingTimeouts.SILENCE_TIMEOUT);
         }
     }
 
@@ -170,7 +170,7 @@ final class EventFeed implements EventStream, Resumable {
             deliver(events, frame.getResumeToken());
             // Restart the silence timeout only now, so that the time spent in the listener does not count.
             streamLoop.execute(() -> {
-                from.expectFrameWithin(Times.SILENCE_TIMEOUT);
+                from.expectFrameWithin(RoutingTimeouts.SILENCE_TIMEOUT);
                 from.requestNext();
             });
         });

@@ -7,13 +7,13 @@ import dev.muster.client.EventQuery;
 import dev.muster.client.EventStream;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.RegistryEvent;
-import dev.muster.client.internal.connection.Calls;
-import dev.muster.client.internal.connection.Connections;
+import dev.muster.client.internal.connection.ApplicationCalls;
+import dev.muster.client.internal.connection.ConnectionComponents;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.loop.Futures;
 import dev.muster.client.internal.loop.PendingCalls;
 import dev.muster.client.internal.loop.RestartingLoop;
-import dev.muster.client.internal.mapping.Pages;
+import dev.muster.client.internal.mapping.PagedSpliterator;
 import dev.muster.v1.AppendEventRequest;
 import dev.muster.v1.EventsGrpc;
 import dev.muster.v1.ListEventsResponse;
@@ -38,8 +38,8 @@ import java.util.stream.Stream;
 public final class GrpcEventLog implements EventLog {
     private final RestartingLoop loop;
     private final BlockingCalls blocking;
-    private final Supplier<Connections> connections;
-    private final Calls calls;
+    private final Supplier<ConnectionComponents> connections;
+    private final ApplicationCalls calls;
     private final Executor callbacks;
     private final String namespace;
     private final Function<Request.Builder, CompletableFuture<Result>> sessionWriter;
@@ -52,8 +52,8 @@ public final class GrpcEventLog implements EventLog {
     public GrpcEventLog(
             RestartingLoop loop,
             BlockingCalls blocking,
-            Supplier<Connections> connections,
-            Calls calls,
+            Supplier<ConnectionComponents> connections,
+            ApplicationCalls calls,
             Executor callbacks,
             String namespace,
             Function<Request.Builder, CompletableFuture<Result>> sessionWriter) {
@@ -71,7 +71,7 @@ public final class GrpcEventLog implements EventLog {
         Objects.requireNonNull(query, "query");
         Function<String, ListEventsResponse> fetch = token ->
                 blocking.awaitRead(calls.read(EventsGrpc.getListMethod(), EventMapper.list(query, namespace, token)));
-        return Pages.stream(fetch, ListEventsResponse::getEventsList, ListEventsResponse::getNextPageToken)
+        return PagedSpliterator.stream(fetch, ListEventsResponse::getEventsList, ListEventsResponse::getNextPageToken)
                 .map(EventMapper::event);
     }
 

@@ -13,7 +13,7 @@ import dev.muster.client.KeyspaceUpdate;
 import dev.muster.client.Keyspaces;
 import dev.muster.client.LedgerRange;
 import dev.muster.client.MusterException;
-import dev.muster.client.internal.connection.Calls;
+import dev.muster.client.internal.connection.ApplicationCalls;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.mapping.MessageMapper;
 import dev.muster.client.internal.mapping.UpgradeAdvice;
@@ -39,10 +39,10 @@ public final class GrpcKeyspaces implements Keyspaces {
     private static final int PAGE_SIZE = 1_000;
     private static final int LIFE_CYCLE_LEVEL = FeatureLevels.KEYSPACE_CHANGES;
 
-    private final Calls calls;
+    private final ApplicationCalls calls;
     private final BlockingCalls blocking;
 
-    public GrpcKeyspaces(Calls calls, BlockingCalls blocking) {
+    public GrpcKeyspaces(ApplicationCalls calls, BlockingCalls blocking) {
         this.calls = calls;
         this.blocking = blocking;
     }

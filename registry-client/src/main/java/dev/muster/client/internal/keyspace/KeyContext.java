@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.client.internal.keyspace;
 
-import dev.muster.client.internal.connection.Connections;
+import dev.muster.client.internal.connection.ConnectionComponents;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.loop.RestartingLoop;
 import dev.muster.client.internal.session.ClientSession;
@@ -16,9 +16,9 @@ record KeyContext(
         RestartingLoop loop,
         BlockingCalls blocking,
         Supplier<ClientSession> currentSession,
-        Supplier<Connections> connections,
+        Supplier<ConnectionComponents> connections,
         KeySetRequests requests,
-        LeaderContact contact,
+        LeaderSilenceTracker contact,
         Duration timeout) {
     ClientSession session() {
         return currentSession.get();

@@ -3,12 +3,12 @@ package dev.muster.client.internal.keyspace;
 
 import dev.muster.client.KeySet;
 import dev.muster.client.MusterException;
-import dev.muster.client.internal.connection.Connections;
+import dev.muster.client.internal.connection.ConnectionComponents;
 import dev.muster.client.internal.loop.Futures;
 import dev.muster.client.internal.loop.PendingCalls.Kind;
 import dev.muster.client.internal.loop.RestartingLoop;
 import dev.muster.client.internal.mapping.ErrorMapper;
-import dev.muster.client.internal.mapping.Retry;
+import dev.muster.client.internal.mapping.RetryRule;
 import dev.muster.client.internal.session.ClientSession;
 import dev.muster.client.internal.session.PendingWrite;
 import dev.muster.v1.ClusterGrpc;
@@ -29,7 +29,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * All requests of a client for key sets. Each answer has passed the {@link RepeatGuard} of its keyspace. Confined to
+ * All requests of a client for key sets. Each answer has passed the {@link DuplicateNumberGuard} of its keyspace. Confined to
  * the event loop, except for {@link #exactSet} and {@link #singleNumber}.
  */
 final class KeySetRequests {
@@ -37,15 +37,15 @@ final class KeySetRequests {
 
     private final RestartingLoop loop;
     private final Supplier<ClientSession> session;
-    private final Supplier<Connections> connections;
-    private final LeaderContact contact;
-    private final Map<String, RepeatGuard> guards = new HashMap<>();
+    private final Supplier<ConnectionComponents> connections;
+    private final LeaderSilenceTracker contact;
+    private final Map<String, DuplicateNumberGuard> guards = new HashMap<>();
 
     KeySetRequests(
             RestartingLoop loop,
             Supplier<ClientSession> session,
-            Supplier<Connections> connections,
-            LeaderContact contact) {
+            Supplier<ConnectionComponents> connections,
+            LeaderSilenceTracker contact) {
         this.loop = loop;
         this.session = session;
         this.connections = connections;
@@ -123,7 +123,7 @@ final class KeySetRequests {
     }
 
     static boolean isOutage(Throwable failure) {
-        return failure instanceof MusterException known && Retry.KEY_SET.isRetryable(known.reason());
+        return failure instanceof MusterException known && RetryRule.KEY_SET.isRetryable(known.reason());
     }
 
     private CompletableFuture<NextKeySetResponse> submit(PendingWrite write) {
@@ -131,13 +131,13 @@ final class KeySetRequests {
     }
 
     /**
-     * Sends a request, and checks its answer with the {@link RepeatGuard}. While the guard refuses sets as possible duplicates, the
+     * Sends a request, and checks its answer with the {@link DuplicateNumberGuard}. While the guard refuses sets as possible duplicates, the
      * client requests none, and only reads the keyspace's state. Further requests would raise the keyspace's high-water mark until it
      * wrongly looks safe.
      */
     private CompletableFuture<NextKeySetResponse> guarded(
             String name, Supplier<CompletableFuture<NextKeySetResponse>> request) {
-        RepeatGuard guard = guards.get(name);
+        DuplicateNumberGuard guard = guards.get(name);
         if (guard != null && guard.isRefusing()) {
             return state(name).thenAccept(guard::check).thenCompose(nothing -> guarded(name, request));
         }
@@ -151,7 +151,7 @@ final class KeySetRequests {
 
     private boolean admits(String name, NextKeySetResponse answer) {
         return !answer.hasKeys()
-                || guards.computeIfAbsent(name, absent -> new RepeatGuard())
+                || guards.computeIfAbsent(name, absent -> new DuplicateNumberGuard())
                         .admits(
                                 KeyspaceMapper.keySet(answer.getKeys()),
                                 answer.getHeader().getEpochId());

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.client.internal.keyspace;
 
-import dev.muster.client.internal.connection.Connections;
+import dev.muster.client.internal.connection.ConnectionComponents;
 import dev.muster.client.internal.connection.HomeCluster;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.loop.RestartingLoop;
@@ -27,9 +27,9 @@ public final class OpenKeyspaces implements HomeCluster.Listener {
             RestartingLoop loop,
             BlockingCalls blocking,
             Supplier<ClientSession> session,
-            Supplier<Connections> connections,
+            Supplier<ConnectionComponents> connections,
             Duration timeout) {
-        LeaderContact contact = new LeaderContact(loop, session);
+        LeaderSilenceTracker contact = new LeaderSilenceTracker(loop, session);
         context = new KeyContext(
                 loop,
                 blocking,

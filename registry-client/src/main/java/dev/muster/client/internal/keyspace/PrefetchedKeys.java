@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A keyspace whose numbers come from a {@link KeyStock}, which a {@link KeySupply} fills.
+ * A keyspace whose numbers come from a {@link KeyStock}, which a {@link KeyStockRefiller} fills.
  *
  * <p><b>Fast path.</b> Taking a number needs one atomic increment on the current set. A number of a session is then returned only if that
  * session certainly still exists. Taking a number from a reserve does not read the clock. It only schedules a check of whether the
@@ -43,7 +43,7 @@ public final class PrefetchedKeys implements Keyspace, SessionListener, Resumabl
     private final RestartingLoop loop;
     private final boolean prefetches;
     private final KeyStock stock = new KeyStock();
-    private final KeySupply supply;
+    private final KeyStockRefiller supply;
     private final Consumer<PrefetchedKeys> onClose;
     private final AtomicLong holders = new AtomicLong(1);
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -56,7 +56,7 @@ public final class PrefetchedKeys implements Keyspace, SessionListener, Resumabl
         this.context = context;
         this.loop = context.loop();
         this.prefetches = reserve == null || !reserve.isZero();
-        this.supply = new KeySupply(name, reserve, stock, context);
+        this.supply = new KeyStockRefiller(name, reserve, stock, context);
         this.onClose = onClose;
         loop.submit(() -> {
             loop.add(this);

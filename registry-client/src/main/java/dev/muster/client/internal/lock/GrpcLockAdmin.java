@@ -6,7 +6,7 @@ import dev.muster.client.LockRequest;
 import dev.muster.client.LockStatus;
 import dev.muster.client.MusterException;
 import dev.muster.client.MusterException.Reason;
-import dev.muster.client.internal.connection.Calls;
+import dev.muster.client.internal.connection.ApplicationCalls;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.v1.ListLocksRequest;
 import dev.muster.v1.ListLocksResponse;
@@ -27,11 +27,11 @@ import java.util.stream.StreamSupport;
  * Thread-safe.
  */
 public final class GrpcLockAdmin implements LockAdmin {
-    private final Calls calls;
+    private final ApplicationCalls calls;
     private final BlockingCalls blocking;
     private final LockAdmin legacy;
 
-    public GrpcLockAdmin(Calls calls, BlockingCalls blocking, LockAdmin legacy) {
+    public GrpcLockAdmin(ApplicationCalls calls, BlockingCalls blocking, LockAdmin legacy) {
         this.calls = calls;
         this.blocking = blocking;
         this.legacy = legacy;

@@ -26,12 +26,12 @@ public final class PendingCalls {
         CLOSE
     }
 
-    private record Call(Generation generation, Kind kind, CompletableFuture<?> result) {}
+    private record Call(LoopGeneration generation, Kind kind, CompletableFuture<?> result) {}
 
     PendingCalls() {}
 
     /** Adds a call that began in this generation. */
-    void add(Generation generation, Kind kind, CompletableFuture<?> result) {
+    void add(LoopGeneration generation, Kind kind, CompletableFuture<?> result) {
         Long number = numbers.incrementAndGet();
         calls.put(number, new Call(generation, kind, result));
         var unused = result.whenComplete((value, failure) -> calls.remove(number));

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * {@link #remove} and {@link #scheduleAcrossRestarts}, which are confined to the loop.
  *
  * <p>A failure can stop a task between any two statements, so the state that tasks have built is not repaired but replaced. Tasks,
- * timers and listeners of futures belong to the current {@link Generation}, and end with it. After a pause, a restart does this:
+ * timers and listeners of futures belong to the current {@link LoopGeneration}, and end with it. After a pause, a restart does this:
  *
  * <ol>
  *   <li>The {@link Parts} are built anew.
@@ -61,7 +61,7 @@ public final class RestartingLoop implements EventLoop {
     private final Runnable nextCommand = this::runNextCommand;
     private final Set<Resumable> resumables = new LinkedHashSet<>();
 
-    private volatile Generation current;
+    private volatile LoopGeneration current;
     /** What has ended the last generation; null before the first failure. */
     private volatile @Nullable Throwable lastFailure;
     /** Whether the current generation is still resuming. */
@@ -146,7 +146,7 @@ public final class RestartingLoop implements EventLoop {
      * failed future without starting the call.
      */
     public <T> CompletableFuture<T> call(PendingCalls.Kind kind, Supplier<CompletableFuture<T>> start) {
-        Generation generation = current;
+        LoopGeneration generation = current;
         return generation.hasEnded() ? CompletableFuture.failedFuture(cause()) : track(generation, kind, start.get());
     }
 
@@ -155,7 +155,8 @@ public final class RestartingLoop implements EventLoop {
         return track(current, PendingCalls.Kind.CLOSE, new CompletableFuture<>());
     }
 
-    private <T> CompletableFuture<T> track(Generation generation, PendingCalls.Kind kind, CompletableFuture<T> result) {
+    private <T> CompletableFuture<T> track(
+            LoopGeneration generation, PendingCalls.Kind kind, CompletableFuture<T> result) {
         calls.add(generation, kind, result);
         if (generation != current) {
             // A restart has happened meanwhile and has missed this call, so end it now.
@@ -230,11 +231,11 @@ public final class RestartingLoop implements EventLoop {
 
     // ---- restarts ---------------------------------------------------------------------------------------------------
 
-    private Generation newGeneration() {
-        return new Generation(base, restarts);
+    private LoopGeneration newGeneration() {
+        return new LoopGeneration(base, restarts);
     }
 
-    private final class Restarts implements Supervisor, Generation.Owner {
+    private final class Restarts implements Supervisor, LoopGeneration.Owner {
         @Override
         public boolean endsWith(Throwable failure) {
             if (closed) {
@@ -282,7 +283,7 @@ public final class RestartingLoop implements EventLoop {
             try {
                 MusterException cause = cause();
                 recordRestart();
-                Generation next = newGeneration();
+                LoopGeneration next = newGeneration();
                 parts.rebuild(next);
                 resuming = true;
                 current = next;
@@ -310,7 +311,7 @@ public final class RestartingLoop implements EventLoop {
             pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE.toNanos());
         }
 
-        private void resumeAll(Generation next, MusterException cause) {
+        private void resumeAll(LoopGeneration next, MusterException cause) {
             try {
                 calls.endInterrupted(cause);
                 for (Resumable resumable : List.copyOf(resumables)) {

@@ -45,19 +45,19 @@ public final class GrpcRegistrations {
 
     /** Registers an instance. If it is not accepted in time, the future fails and the registration is withdrawn. */
     public CompletableFuture<Registration> register(ServiceInstance instance) {
-        MaintainedRegistration registration = create(instance, Claim.NONE);
+        MaintainedRegistration registration = create(instance, IncarnationClaim.NONE);
         start(registration, registration::startWithTimeout);
         return registration.acceptance();
     }
 
     /** Registers an instance in the background, without a timeout. */
-    public Registration announce(ServiceInstance instance, Claim claim) {
+    public Registration announce(ServiceInstance instance, IncarnationClaim claim) {
         MaintainedRegistration registration = create(instance, claim);
         start(registration, registration::start);
         return registration;
     }
 
-    private MaintainedRegistration create(ServiceInstance instance, Claim claim) {
+    private MaintainedRegistration create(ServiceInstance instance, IncarnationClaim claim) {
         ServiceInstance qualified = instance.namespace().isEmpty() ? instance.namespace(options.namespace()) : instance;
         return new MaintainedRegistration(
                 Change.register(qualified),

@@ -25,7 +25,7 @@ import dev.muster.client.internal.mapping.MessageMapper;
 import dev.muster.client.internal.mapping.UpgradeAdvice;
 import dev.muster.client.internal.registration.DesiredInstance.Content;
 import dev.muster.client.internal.registration.DesiredInstance.PendingUpdate;
-import dev.muster.client.internal.routing.Times;
+import dev.muster.client.internal.routing.RoutingTimeouts;
 import dev.muster.client.internal.session.ClientSession;
 import dev.muster.client.internal.session.HistoryId;
 import dev.muster.client.internal.session.PendingWrite;
@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
  * backoff. After {@link Reason#FENCED} it stops permanently, because the newer process has priority.
  *
  * <p>A repeated registration sends its previous incarnation ({@code supersedes}) only to the cluster and epoch that assigned it. After
- * a restore, old incarnations are meaningless and the instance registers as a new one. A {@link Claim} that another process stored can
+ * a restore, old incarnations are meaningless and the instance registers as a new one. A {@link IncarnationClaim} that another process stored can
  * provide the initial incarnation.
  */
 final class MaintainedRegistration implements Registration, SessionListener, Resumable {
@@ -99,12 +99,12 @@ final class MaintainedRegistration implements Registration, SessionListener, Res
     private EventLoop.Timer retryTimer = EventLoop.Timer.NONE;
 
     private volatile State state = State.REGISTERING;
-    private volatile Claim claim;
+    private volatile IncarnationClaim claim;
     private volatile @Nullable MusterException problem;
 
     MaintainedRegistration(
             Change.Register change,
-            Claim claim,
+            IncarnationClaim claim,
             RestartingLoop loop,
             BlockingCalls blocking,
             Supplier<ClientSession> session,
@@ -313,7 +313,8 @@ final class MaintainedRegistration implements Registration, SessionListener, Res
         closeAsync();
         CompletableFuture<Void> done = session.get().isOpen() ? ended : CompletableFuture.completedFuture(null);
         var unused = done.thenRun(() -> closed.complete(null));
-        loop.scheduleAcrossRestarts(Times.shorter(maxWait, options.requestTimeout()), () -> closed.complete(null));
+        loop.scheduleAcrossRestarts(
+                RoutingTimeouts.shorter(maxWait, options.requestTimeout()), () -> closed.complete(null));
     }
 
     // ---- registration -----------------------------------------------------------------------------------------------
@@ -404,7 +405,7 @@ final class MaintainedRegistration implements Registration, SessionListener, Res
         loop.whenDone(write.answer(), (result, failure) -> {
             if (thisAttempt == attempt) {
                 if (result != null) {
-                    claim = new Claim(
+                    claim = new IncarnationClaim(
                             session.get().history(), result.getRegister().getIncarnation());
                 }
                 pendingRegistration = null;

@@ -34,7 +34,7 @@ final class ReconnectStormDetector {
     }
 
     void streamAccepted(long now) {
-        if (lacksStreamFor(Times.OUTAGE, now)) {
+        if (lacksStreamFor(RoutingTimeouts.OUTAGE, now)) {
             stay(now);
         }
         withoutStreamSince = null;
@@ -43,7 +43,7 @@ final class ReconnectStormDetector {
     void keepAliveAnswered(Duration roundTrip, long now) {
         if (stayUntil != null) {
             quickKeepAlives++;
-            if (roundTrip.compareTo(Times.SLOW_KEEP_ALIVE) >= 0) {
+            if (roundTrip.compareTo(RoutingTimeouts.SLOW_KEEP_ALIVE) >= 0) {
                 stay(now);
             } else if (now - stayUntil >= 0) {
                 stayUntil = null;
@@ -53,7 +53,7 @@ final class ReconnectStormDetector {
 
     private void stay(long now) {
         quickKeepAlives = 0;
-        stayUntil = now + random.nextLong(Times.MIN_STAY.toNanos(), Times.MAX_STAY.toNanos());
+        stayUntil = now + random.nextLong(RoutingTimeouts.MIN_STAY.toNanos(), RoutingTimeouts.MAX_STAY.toNanos());
     }
 
     boolean lacksStreamFor(Duration time, long now) {
@@ -67,6 +67,7 @@ final class ReconnectStormDetector {
 
     /** Returns whether a slow answer is more likely caused by a storm than by a node that hangs. */
     boolean expectsSlowAnswers(long now) {
-        return lacksStreamFor(Times.OUTAGE, now) || (stayUntil != null && quickKeepAlives < QUICK_KEEP_ALIVES);
+        return lacksStreamFor(RoutingTimeouts.OUTAGE, now)
+                || (stayUntil != null && quickKeepAlives < QUICK_KEEP_ALIVES);
     }
 }

@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
  * extra hop through a follower costs more than that connection. Not thread-safe.
  */
 final class RequestRate {
-    /** Requests per {@link Times#BUSY_WINDOW} that make a session busy. A process that only registers its instances sends fewer. */
+    /** Requests per {@link RoutingTimeouts#BUSY_WINDOW} that make a session busy. A process that only registers its instances sends fewer. */
     static final int BUSY_REQUESTS = 20;
 
     private final LongSupplier nanos;
@@ -26,7 +26,7 @@ final class RequestRate {
     boolean add(int count) {
         long now = nanos.getAsLong();
         if (now - windowEnd >= 0) {
-            windowEnd = now + Times.BUSY_WINDOW.toNanos();
+            windowEnd = now + RoutingTimeouts.BUSY_WINDOW.toNanos();
             requests = 0;
         }
         requests += count;
@@ -34,7 +34,7 @@ final class RequestRate {
             return false;
         }
         boolean wasBusy = isBusy();
-        busyUntil = now + Times.BUSY_AFTERMATH.toNanos();
+        busyUntil = now + RoutingTimeouts.BUSY_AFTERMATH.toNanos();
         return !wasBusy;
     }
 

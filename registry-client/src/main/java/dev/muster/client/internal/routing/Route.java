@@ -35,6 +35,6 @@ public final class Route {
 
     /** Returns whether the connection was used recently enough to be still open, so that a call needs no handshake. */
     boolean isEstablished(long now) {
-        return isHeard && now - heardNanos < Times.IDLE_CONNECTION.toNanos();
+        return isHeard && now - heardNanos < RoutingTimeouts.IDLE_CONNECTION.toNanos();
     }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine that decides where a client connects. Session, views and calls report what happens to them; the router answers with
- * routes, restarts of {@link Traffic}, and {@link Actions}. All traffic shares the connection to one node, the home. Only locks and a
+ * routes, restarts of {@link RoutedTraffic}, and {@link RouterEffects}. All traffic shares the connection to one node, the home. Only locks and a
  * session with a high request rate go directly to the leader.
  *
  * <p>A failure moves the home to the next node, unless an election explains it. An overdue answer starts a {@link
@@ -38,38 +38,38 @@ public final class Router {
 
     private final LongSupplier clock;
     private final RandomGenerator random;
-    private final Actions actions;
-    private final Nodes nodes;
+    private final RouterEffects actions;
+    private final NodeAddressTable nodes;
     private final ReconnectStormDetector storm;
     private final RequestRate rate;
     private final StreamRebalancer placement;
-    private final CertificateChange certificateChange;
-    private final Set<Traffic> waiting = new LinkedHashSet<>();
+    private final CertificateRollover certificateChange;
+    private final Set<RoutedTraffic> waiting = new LinkedHashSet<>();
 
-    private Traffic session = new Traffic(() -> {});
-    private Traffic views = new Traffic(() -> {});
+    private RoutedTraffic session = new RoutedTraffic(() -> {});
+    private RoutedTraffic views = new RoutedTraffic(() -> {});
     private @Nullable SlowNodeSearch search;
     private @Nullable Long wakeNanos;
-    private Duration patience = Times.PATIENCE;
+    private Duration patience = RoutingTimeouts.PATIENCE;
     /** The estimated recent response time. It determines how long an answer may take before a {@link SlowNodeSearch} probes the node. */
     private long roundTripNanos;
 
     private long newTermUntilNanos;
     private boolean retriesAfterReset;
 
-    public Router(List<String> endpoints, LongSupplier clock, RandomGenerator random, Actions actions) {
+    public Router(List<String> endpoints, LongSupplier clock, RandomGenerator random, RouterEffects actions) {
         this.clock = clock;
         this.random = random;
         this.actions = actions;
-        this.nodes = new Nodes(endpoints.stream().distinct().toList(), clock, random);
+        this.nodes = new NodeAddressTable(endpoints.stream().distinct().toList(), clock, random);
         this.storm = new ReconnectStormDetector(random);
         this.rate = new RequestRate(clock);
         this.placement = new StreamRebalancer(nodes, actions, clock, random);
-        this.certificateChange = new CertificateChange(nodes, actions);
+        this.certificateChange = new CertificateRollover(nodes, actions);
         this.newTermUntilNanos = now();
     }
 
-    public Nodes nodes() {
+    public NodeAddressTable nodes() {
         return nodes;
     }
 
@@ -84,7 +84,7 @@ public final class Router {
     // ---- session and views ------------------------------------------------------------------------------------------
 
     /** Selects the route for the next stream of the session. */
-    public Route routeSession(Traffic traffic) {
+    public Route routeSession(RoutedTraffic traffic) {
         session = traffic;
         return route(session, rate.isBusy() ? placement.ofBusySession() : nodes.home());
     }
@@ -133,13 +133,15 @@ public final class Router {
         session.leader = nodes.leader;
         // The session is urgent if it cannot afford another attempt at this node: a node without a leader delays its
         // answer to the next hello by about Times.OUTAGE.
-        boolean urgent = session.urgentNanos - now < Times.OUTAGE.toNanos();
-        Duration wait = urgent && storm.expectsSlowAnswers(now) ? Times.SHORT_ELECTION_WAIT : Times.ELECTION_WAIT;
+        boolean urgent = session.urgentNanos - now < RoutingTimeouts.OUTAGE.toNanos();
+        Duration wait = urgent && storm.expectsSlowAnswers(now)
+                ? RoutingTimeouts.SHORT_ELECTION_WAIT
+                : RoutingTimeouts.ELECTION_WAIT;
         if (lacksLeader(route, failure)
                 && route.isProven
                 && route.address().equals(nodes.home())
                 && !storm.lacksStreamFor(wait, now)) {
-            long longest = Math.min(ttl.toNanos() / 20, Times.SHORT_ELECTION_WAIT.toNanos());
+            long longest = Math.min(ttl.toNanos() / 20, RoutingTimeouts.SHORT_ELECTION_WAIT.toNanos());
             return Duration.ofNanos(urgent || rate.isBusy() ? 0 : random.nextLong(longest + 1));
         }
         if (!SESSION_ERRORS.contains(failure.error().getReason())) {
@@ -149,7 +151,7 @@ public final class Router {
     }
 
     /** Selects the route for the next stream of the views. */
-    public Route routeViews(Traffic traffic) {
+    public Route routeViews(RoutedTraffic traffic) {
         views = traffic;
         return route(views, nodes.home());
     }
@@ -181,7 +183,7 @@ public final class Router {
     // ---- any traffic ------------------------------------------------------------------------------------------------
 
     /** Returns the route for the next attempt. If the route is unchanged, the time that the traffic has waited keeps counting. */
-    public Route route(Traffic traffic, String address) {
+    public Route route(RoutedTraffic traffic, String address) {
         Route route = nodes.route(address);
         if (route != traffic.route) {
             ended(traffic);
@@ -195,7 +197,7 @@ public final class Router {
      * Records that the traffic is waiting, or still waiting, for an answer. The wait starts no {@link SlowNodeSearch} before
      * {@code slack} has passed.
      */
-    public void awaits(Traffic traffic, Duration slack) {
+    public void awaits(RoutedTraffic traffic, Duration slack) {
         if (waiting.add(traffic)) {
             traffic.sinceNanos = now();
         }
@@ -206,11 +208,11 @@ public final class Router {
     }
 
     /** Records that the awaited answer has arrived, and updates the response time estimate. */
-    public void served(Traffic traffic) {
+    public void served(RoutedTraffic traffic) {
         if (waiting.contains(traffic)) {
             // Cap the sample, so that one slow answer, as in a failover, at most doubles the probe interval (the step).
             roundTripNanos = Math.max(Math.min(now() - traffic.sinceNanos, step().toNanos()), roundTripNanos / 4);
-            patience = Times.PATIENCE;
+            patience = RoutingTimeouts.PATIENCE;
             stopWaiting(traffic);
         }
     }
@@ -227,17 +229,17 @@ public final class Router {
     }
 
     /** Records that the traffic no longer needs its route. */
-    public void ended(Traffic traffic) {
+    public void ended(RoutedTraffic traffic) {
         traffic.route = null;
         stopWaiting(traffic);
     }
 
-    private void stopWaiting(Traffic traffic) {
+    private void stopWaiting(RoutedTraffic traffic) {
         waiting.remove(traffic);
         endSearchFor(traffic);
     }
 
-    private void endSearchFor(Traffic traffic) {
+    private void endSearchFor(RoutedTraffic traffic) {
         if (search != null && search.subject == traffic) {
             search = null;
             wakeAfter(step().toNanos());
@@ -267,14 +269,15 @@ public final class Router {
         }
         boolean wasReset = route.isProven && route.isEstablished(now) && failure.delivered() && !connected;
         route.isProven = false;
-        Duration minAge = storm.expectsSlowAnswers(now) ? Times.STORM_PATIENCE : Times.MIN_CONNECTION_AGE;
+        Duration minAge =
+                storm.expectsSlowAnswers(now) ? RoutingTimeouts.STORM_PATIENCE : RoutingTimeouts.MIN_CONNECTION_AGE;
         boolean mayReachAnother = (nodes.isShared(address) && now - route.createdNanos >= minAge.toNanos())
                 || (failure.answered()
                         && HostResolver.isName(address)
                         && nodes.nextAfter(address).equals(address));
         // Keep the connection to a node that has just responded: the node is only slow, and a new handshake for each
         // slow call would add load. Replace a failed channel, because gRPC would delay its calls by a longer backoff.
-        boolean alive = failure.answered() || (timedOut && now - route.heardNanos < Times.AVOID.toNanos());
+        boolean alive = failure.answered() || (timedOut && now - route.heardNanos < RoutingTimeouts.AVOID.toNanos());
         if (mayReachAnother || !alive) {
             nodes.retire(address);
         }
@@ -333,7 +336,7 @@ public final class Router {
     private void learnLeader(Route route, String leader, long term) {
         route.leader = leader;
         if (nodes.leaderNamed(leader, term)) {
-            newTermUntilNanos = now() + Times.NEW_TERM.toNanos();
+            newTermUntilNanos = now() + RoutingTimeouts.NEW_TERM.toNanos();
             // Restart the waiting times, so that time spent on the former leader is not blamed on another node.
             waiting.forEach(traffic -> traffic.sinceNanos = now());
         }
@@ -344,7 +347,7 @@ public final class Router {
 
     /** Restarts all traffic that is still waiting for an answer and was routed under a former leader. */
     private void followLeader() {
-        for (Traffic traffic : List.copyOf(waiting)) {
+        for (RoutedTraffic traffic : List.copyOf(waiting)) {
             boolean outdated = !traffic.leader.isEmpty() && !traffic.leader.equals(nodes.leader);
             traffic.leader = nodes.leader;
             if (outdated) {
@@ -361,7 +364,7 @@ public final class Router {
 
     /**
      * Handles the periodic check of the client certificate. Only new connections present a replaced certificate, so each check
-     * continues the {@link CertificateChange}. Running calls finish on the old connections, and {@link StreamRebalancer} moves the
+     * continues the {@link CertificateRollover}. Running calls finish on the old connections, and {@link StreamRebalancer} moves the
      * streams.
      *
      * @param replaced whether the certificate differs from that of the previous check
@@ -394,11 +397,11 @@ public final class Router {
 
     // ---- searches ---------------------------------------------------------------------------------------------------
 
-    /** Handles the timer set by {@link Actions#wakeAfter}: starts a search that is due, and sends the next probes. */
+    /** Handles the timer set by {@link RouterEffects#wakeAfter}: starts a search that is due, and sends the next probes. */
     public void tick() {
         wakeNanos = null;
         if (search == null) {
-            for (Traffic call : waiting) {
+            for (RoutedTraffic call : waiting) {
                 if (call != session && call.route != null && call.route.writtenNanos - call.sinceNanos > 0) {
                     call.sinceNanos = call.route.writtenNanos;
                 }
@@ -415,22 +418,23 @@ public final class Router {
         }
     }
 
-    private void searchWhenDue(Traffic traffic) {
+    private void searchWhenDue(RoutedTraffic traffic) {
         long remaining = untilSearch(traffic);
         if (remaining > 0) {
             wakeAfter(remaining);
         } else if (traffic.route != null) {
-            Duration scaled = Times.clamp(step().multipliedBy(4), patience, Times.MAX_PATIENCE);
+            Duration scaled = RoutingTimeouts.clamp(step().multipliedBy(4), patience, RoutingTimeouts.MAX_PATIENCE);
             search = new SlowNodeSearch(traffic, traffic.route, nodes, step(), scaled, now());
         }
     }
 
-    private long untilSearch(Traffic traffic) {
+    private long untilSearch(RoutedTraffic traffic) {
         long now = now();
-        Duration usual = traffic.route != null && traffic.route.isEstablished(now) ? step() : Times.PATIENCE;
+        Duration usual = traffic.route != null && traffic.route.isEstablished(now) ? step() : RoutingTimeouts.PATIENCE;
         boolean atFormerLeader = traffic.route != null && nodes.wasJustDeposed(traffic.route.address());
-        Duration allowed =
-                traffic == session && !atFormerLeader && storm.expectsSlowAnswers(now) ? Times.STORM_PATIENCE : usual;
+        Duration allowed = traffic == session && !atFormerLeader && storm.expectsSlowAnswers(now)
+                ? RoutingTimeouts.STORM_PATIENCE
+                : usual;
         long remaining = Math.max(traffic.urgentNanos - now, traffic.sinceNanos + allowed.toNanos() - now);
         // Delay the search if the node has just reported the new leader. That node is serving all reconnecting clients,
         // and their probes would slow it down further.
@@ -442,7 +446,8 @@ public final class Router {
     }
 
     private Duration step() {
-        return Times.clamp(Duration.ofNanos(2 * roundTripNanos), Times.STEP, Times.MAX_STEP);
+        return RoutingTimeouts.clamp(
+                Duration.ofNanos(2 * roundTripNanos), RoutingTimeouts.STEP, RoutingTimeouts.MAX_STEP);
     }
 
     private void probed(SlowNodeSearch source, SlowNodeSearch.Probe probe, ProbeResult report) {
@@ -468,13 +473,14 @@ public final class Router {
     /** Makes the node of the route {@code to} the home node, and restarts there the traffic that used the route {@code from}. */
     private void move(Route from, Route to, boolean silent) {
         search = null;
-        patience = Times.clamp(patience.multipliedBy(2), Times.PATIENCE, Times.MAX_PATIENCE);
+        patience =
+                RoutingTimeouts.clamp(patience.multipliedBy(2), RoutingTimeouts.PATIENCE, RoutingTimeouts.MAX_PATIENCE);
         if (silent) {
             nodes.giveUp(from);
         }
         nodes.adopt(to);
         to.isProven = true;
-        List<Traffic> calls = waiting.stream()
+        List<RoutedTraffic> calls = waiting.stream()
                 .filter(call -> call != session && call.route == from)
                 .toList();
         if (session.route == from) {

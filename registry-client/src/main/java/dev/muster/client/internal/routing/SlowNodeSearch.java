@@ -44,9 +44,9 @@ final class SlowNodeSearch {
         }
     }
 
-    final Traffic subject;
+    final RoutedTraffic subject;
     final Probe suspect;
-    private final Nodes nodes;
+    private final NodeAddressTable nodes;
     private final Duration step;
     private final Duration patience;
     private final long startNanos;
@@ -55,13 +55,14 @@ final class SlowNodeSearch {
     private long nextWitnessNanos;
     private long witnessPauseNanos;
 
-    SlowNodeSearch(Traffic subject, Route route, Nodes nodes, Duration step, Duration patience, long now) {
+    SlowNodeSearch(
+            RoutedTraffic subject, Route route, NodeAddressTable nodes, Duration step, Duration patience, long now) {
         this.subject = subject;
         this.suspect = new Probe(route);
         this.nodes = nodes;
         this.step = step;
         this.patience = patience;
-        this.startNanos = route.isEstablished(now) ? now : now - Times.PATIENCE.toNanos();
+        this.startNanos = route.isEstablished(now) ? now : now - RoutingTimeouts.PATIENCE.toNanos();
         // Wait longer between witnesses at distinct addresses: a second node rarely fails at the same time, so its
         // handshake gets more time.
         this.witnessPauseNanos =
@@ -118,12 +119,16 @@ final class SlowNodeSearch {
                 .map(witness -> witness.report.node())
                 .filter(node -> !node.isEmpty() && !node.equals(suspect.report.node()))
                 .count();
-        return (Math.max(0, unanswered - 1) + 2 * otherNodes) * Times.WITNESS_HOLD_BACK.toNanos();
+        return (Math.max(0, unanswered - 1) + 2 * otherNodes) * RoutingTimeouts.WITNESS_HOLD_BACK.toNanos();
     }
 
     Duration pause(long now) {
-        return Times.clamp(
-                Duration.ofNanos(now - startNanos).minus(Times.ELECTION).dividedBy(4), step, Times.PROBE_TIMEOUT);
+        return RoutingTimeouts.clamp(
+                Duration.ofNanos(now - startNanos)
+                        .minus(RoutingTimeouts.ELECTION)
+                        .dividedBy(4),
+                step,
+                RoutingTimeouts.PROBE_TIMEOUT);
     }
 
     /**
@@ -157,7 +162,7 @@ final class SlowNodeSearch {
      * with the support of a majority, so it will learn of the new leader as early as any other node.
      */
     private boolean isElecting(Probe witness, long now) {
-        return witness.report.term() > nodes.term && now - startNanos < Times.ELECTION.toNanos();
+        return witness.report.term() > nodes.term && now - startNanos < RoutingTimeouts.ELECTION.toNanos();
     }
 
     /**
@@ -183,7 +188,7 @@ final class SlowNodeSearch {
         long waited = asked - subject.sinceNanos;
         boolean leaderLives = witness.report.state() == State.LEADS
                 || isBehind()
-                || (waited >= Times.ELECTION.toNanos() && !isWitness(nodes.leader));
+                || (waited >= RoutingTimeouts.ELECTION.toNanos() && !isWitness(nodes.leader));
         return leaderLives && waited >= patienceNanos();
     }
 
@@ -191,7 +196,7 @@ final class SlowNodeSearch {
     boolean overrules(Route route, long now) {
         boolean answers = suspect.report.term() > 0 && !isSilent(now);
         return route == suspect.route
-                && now - startNanos < Times.PROBE_TIMEOUT.toNanos()
+                && now - startNanos < RoutingTimeouts.PROBE_TIMEOUT.toNanos()
                 && (answers || nodes.isShared(route.address()));
     }
 

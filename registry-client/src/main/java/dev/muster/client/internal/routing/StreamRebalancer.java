@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * leader only after a random delay.
  */
 final class StreamRebalancer {
-    private final Nodes nodes;
-    private final Actions actions;
+    private final NodeAddressTable nodes;
+    private final RouterEffects actions;
     private final LongSupplier clock;
     private final Duration returnTime;
     private long askedNanos;
@@ -29,11 +29,12 @@ final class StreamRebalancer {
     @Nullable
     Route target;
 
-    StreamRebalancer(Nodes nodes, Actions actions, LongSupplier clock, RandomGenerator random) {
+    StreamRebalancer(NodeAddressTable nodes, RouterEffects actions, LongSupplier clock, RandomGenerator random) {
         this.nodes = nodes;
         this.actions = actions;
         this.clock = clock;
-        this.returnTime = Duration.ofNanos(random.nextLong(Times.MIN_RETURN.toNanos(), Times.MAX_RETURN.toNanos()));
+        this.returnTime = Duration.ofNanos(
+                random.nextLong(RoutingTimeouts.MIN_RETURN.toNanos(), RoutingTimeouts.MAX_RETURN.toNanos()));
         this.askedNanos = clock.getAsLong();
         this.nextFollowerProbeNanos = askedNanos;
         this.nextCapacitySearchNanos = askedNanos;
@@ -49,10 +50,11 @@ final class StreamRebalancer {
 
     private boolean isLeaderNew() {
         return !nodes.formerLeader.isEmpty()
-                && clock.getAsLong() - nodes.leaderReplacedNanos < returnTime.toNanos() / Times.RETURN_TO_FOLLOW;
+                && clock.getAsLong() - nodes.leaderReplacedNanos
+                        < returnTime.toNanos() / RoutingTimeouts.RETURN_TO_FOLLOW;
     }
 
-    void check(Traffic stream, boolean busy) {
+    void check(RoutedTraffic stream, boolean busy) {
         Route from = stream.route;
         if (from == null || target != null) {
             return;
@@ -69,7 +71,7 @@ final class StreamRebalancer {
         Route to = nodes.route(toLeader ? nodes.leader : atHome ? nodes.firstHome : nodes.home());
         long now = clock.getAsLong();
         long calm = Math.min(now - nodes.homeSinceNanos, now - askedNanos);
-        if (to == from || (!toLeader && calm < (atHome ? returnTime : Times.SETTLING).toNanos())) {
+        if (to == from || (!toLeader && calm < (atHome ? returnTime : RoutingTimeouts.SETTLING).toNanos())) {
             return;
         }
         askedNanos = now;
@@ -97,7 +99,7 @@ final class StreamRebalancer {
     private void keepFollowerConnected() {
         long now = clock.getAsLong();
         if (now - nextFollowerProbeNanos >= 0) {
-            nextFollowerProbeNanos = now + Times.SETTLING.toNanos();
+            nextFollowerProbeNanos = now + RoutingTimeouts.SETTLING.toNanos();
             connectFirstReachable(Stream.concat(Stream.of(nodes.home()), nodes.inTurnAfter(nodes.leader).stream())
                     .distinct()
                     .filter(node -> !node.equals(nodes.leader))
@@ -123,7 +125,7 @@ final class StreamRebalancer {
      * Looks for a node with free memory and moves the views there. The current stream stays open until one is found: if all nodes
      * are full, its views might not be admitted again.
      */
-    void findCapacity(Traffic views) {
+    void findCapacity(RoutedTraffic views) {
         Route full = views.route;
         if (full != null && target == null && clock.getAsLong() - nextCapacitySearchNanos >= 0) {
             probeNext(
@@ -136,9 +138,9 @@ final class StreamRebalancer {
         }
     }
 
-    private void probeNext(Traffic views, Route full, Iterator<String> candidates) {
+    private void probeNext(RoutedTraffic views, Route full, Iterator<String> candidates) {
         if (views.route != full || !candidates.hasNext()) {
-            nextCapacitySearchNanos = clock.getAsLong() + Times.CAPACITY_PAUSE.toNanos();
+            nextCapacitySearchNanos = clock.getAsLong() + RoutingTimeouts.CAPACITY_PAUSE.toNanos();
             return;
         }
         String address = candidates.next();
@@ -147,7 +149,7 @@ final class StreamRebalancer {
         actions.probeCapacity(to, report -> {
             probed(to, report);
             if (report.serves() && views.route == full) {
-                nextCapacitySearchNanos = clock.getAsLong() + Times.CAPACITY_MOVE_PAUSE.toNanos();
+                nextCapacitySearchNanos = clock.getAsLong() + RoutingTimeouts.CAPACITY_MOVE_PAUSE.toNanos();
                 nodes.adopt(to);
                 views.restart.run();
             } else {

@@ -3,18 +3,18 @@
  * Decides which node a client connects to: the state machine {@code Router} and its parts. No I/O; confined to the event loop.
  *
  * <p>Session, views and calls report events to the {@code Router}. It answers with routes, restarts, probes and one timer, which
- * {@code NodePool} and {@code Probes} carry out. {@code Times} holds its timeouts and delays. Routing does not affect safety: only
+ * {@code NodePool} and {@code NodeProber} carry out. {@code RoutingTimeouts} holds its timeouts and delays. Routing does not affect safety: only
  * traffic that is safe to repeat is restarted. Operators read docs/reference/outages.md.
  *
  * <ul>
  *   <li>{@code Route} is one connection; two routes to one address may reach different nodes.
- *   <li>{@code Traffic} is what can be restarted: the session, the views, a write that is safe to repeat, or a hedged
+ *   <li>{@code RoutedTraffic} is what can be restarted: the session, the views, a write that is safe to repeat, or a hedged
  *       call to the only address.
- *   <li>{@code Nodes} has the addresses, the home (the default node for streams and calls), leader and term, and which nodes are
+ *   <li>{@code NodeAddressTable} has the addresses, the home (the default node for streams and calls), leader and term, and which nodes are
  *       avoided (tried last).
  *   <li>{@code SlowNodeSearch} finds out why an answer is overdue.
  *   <li>{@code StreamRebalancer} moves working streams to the leader, the home, the first home, or a node with memory.
- *   <li>{@code CertificateChange} replaces a connection with an old certificate when its successor works.
+ *   <li>{@code CertificateRollover} replaces a connection with an old certificate when its successor works.
  *   <li>{@code ReconnectStormDetector} detects a reconnect storm, in which all clients reconnect at once.
  * </ul>
  *

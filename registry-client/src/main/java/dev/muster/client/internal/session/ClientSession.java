@@ -4,8 +4,8 @@ package dev.muster.client.internal.session;
 import dev.muster.client.ClientOptions;
 import dev.muster.client.MusterException;
 import dev.muster.client.MusterException.Fate;
+import dev.muster.client.internal.connection.ConnectionComponents;
 import dev.muster.client.internal.connection.ConnectionMonitor;
-import dev.muster.client.internal.connection.Connections;
 import dev.muster.client.internal.connection.HomeCluster;
 import dev.muster.client.internal.connection.NodePool;
 import dev.muster.client.internal.connection.NodeStream;
@@ -14,12 +14,12 @@ import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
 import dev.muster.client.internal.mapping.MessageMapper;
-import dev.muster.client.internal.mapping.Overdue;
-import dev.muster.client.internal.mapping.Retry;
+import dev.muster.client.internal.mapping.OverdueErrors;
+import dev.muster.client.internal.mapping.RetryRule;
 import dev.muster.client.internal.routing.Route;
+import dev.muster.client.internal.routing.RoutedTraffic;
 import dev.muster.client.internal.routing.Router;
-import dev.muster.client.internal.routing.Times;
-import dev.muster.client.internal.routing.Traffic;
+import dev.muster.client.internal.routing.RoutingTimeouts;
 import dev.muster.encoded.v1.EncodedServerFrame;
 import dev.muster.v1.ClientFrame;
 import dev.muster.v1.ClientHello;
@@ -88,7 +88,7 @@ public final class ClientSession {
     private final StreamFailures failures;
 
     private final Router router;
-    private final Traffic traffic = new Traffic(this::reconnect);
+    private final RoutedTraffic traffic = new RoutedTraffic(this::reconnect);
     private final Set<SessionListener> listeners = new LinkedHashSet<>();
 
     private SessionLease lease;
@@ -128,7 +128,7 @@ public final class ClientSession {
     }
 
     /** Creates a session. {@code readFallback} receives, on the event loop, lookups that the session cannot answer. */
-    public ClientSession(Connections connections, ClientOptions options, Consumer<PendingRead> readFallback) {
+    public ClientSession(ConnectionComponents connections, ClientOptions options, Consumer<PendingRead> readFallback) {
         this.loop = connections.loop();
         this.nodePool = connections.nodePool();
         this.cluster = connections.home();
@@ -236,7 +236,7 @@ public final class ClientSession {
         long nanos = lease.overdueNanos(sinceNanos);
         return nanos == 0
                 ? Optional.empty()
-                : Optional.of(Overdue.problem("renewed the session", nanos, failures.suffix()));
+                : Optional.of(OverdueErrors.problem("renewed the session", nanos, failures.suffix()));
     }
 
     /** Returns whether the session has a working stream. */
@@ -383,7 +383,8 @@ public final class ClientSession {
     }
 
     private Duration helloTimeout() {
-        return Times.clamp(lease.ttl().dividedBy(3), Times.MIN_HELLO_TIMEOUT, Times.HELLO_TIMEOUT);
+        return RoutingTimeouts.clamp(
+                lease.ttl().dividedBy(3), RoutingTimeouts.MIN_HELLO_TIMEOUT, RoutingTimeouts.HELLO_TIMEOUT);
     }
 
     private void frameReceived(NodeStream<ClientFrame, EncodedServerFrame> from, EncodedServerFrame frame) {
@@ -474,7 +475,7 @@ public final class ClientSession {
         stream = null;
         requests.streamEnded();
         monitor.failed(ConnectionMonitor.Stream.SESSION, from.address(), failure);
-        if (!Retry.HEDGED_CALL.isRetryable(failure.exception(from.address()).reason())) {
+        if (!RetryRule.HEDGED_CALL.isRetryable(failure.exception(from.address()).reason())) {
             listeners.forEach(SessionListener::renewalRejected);
         }
         // Count only refused hellos. A stream that was already open may be ended just because it still uses an old
@@ -486,7 +487,8 @@ public final class ClientSession {
         Duration pause = router.sessionFailed(from.route(), failure, nodePool.isConnected(from.route()), lease.ttl())
                 .plus(backoff.next());
         // Cap the delay, so that the lease is renewed in time.
-        retryTimer = loop.schedule(Times.clamp(pause, Duration.ZERO, lease.ttl().dividedBy(4)), this::connect);
+        retryTimer = loop.schedule(
+                RoutingTimeouts.clamp(pause, Duration.ZERO, lease.ttl().dividedBy(4)), this::connect);
         if (failures.endSession(failure.error().getReason())) {
             loseSession(failure.error());
         } else if (refused) {

@@ -2,7 +2,7 @@
 package dev.muster.client.internal.session;
 
 import dev.muster.client.internal.loop.EventLoop;
-import dev.muster.client.internal.routing.Times;
+import dev.muster.client.internal.routing.RoutingTimeouts;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -43,7 +43,7 @@ final class SessionLease {
     /** Returns the time until a renewal becomes urgent. */
     Duration slack() {
         long now = loop.nanoTime();
-        long reserve = Math.min(Times.LEASE_RESERVE.toNanos(), ttl.toNanos() / 2);
+        long reserve = Math.min(RoutingTimeouts.LEASE_RESERVE.toNanos(), ttl.toNanos() / 2);
         return validity.isValid(now) ? ttl.minusNanos(now - renewedNanos + reserve) : Duration.ZERO;
     }
 
@@ -57,7 +57,7 @@ final class SessionLease {
         long sinceRenewal = now - renewedNanos;
         long sinceWanted = now - wantedNanos;
         long limit = SessionValidity.certainNanos(ttl);
-        return sinceRenewal >= limit && sinceWanted >= Math.max(limit, Times.HELLO_TIMEOUT.toNanos())
+        return sinceRenewal >= limit && sinceWanted >= Math.max(limit, RoutingTimeouts.HELLO_TIMEOUT.toNanos())
                 ? Math.min(sinceRenewal, sinceWanted)
                 : 0;
     }

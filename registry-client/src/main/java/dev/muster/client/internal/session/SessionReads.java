@@ -4,7 +4,7 @@ package dev.muster.client.internal.session;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.mapping.MessageMapper;
-import dev.muster.client.internal.mapping.Retry;
+import dev.muster.client.internal.mapping.RetryRule;
 import dev.muster.encoded.v1.EncodedLookupResult;
 import dev.muster.encoded.v1.EncodedReply;
 import dev.muster.v1.ClientFrame;
@@ -98,7 +98,7 @@ final class SessionReads {
         Error error = result.getError();
         if (!result.hasError()) {
             read.answer().complete(result.getLookup());
-        } else if (Retry.READ.isRetryable(error.getReason()) || error.getRetryAfterMillis() > 0) {
+        } else if (RetryRule.READ.isRetryable(error.getReason()) || error.getRetryAfterMillis() > 0) {
             fallback.accept(read);
         } else {
             read.answer().completeExceptionally(ErrorMapper.exception(error));

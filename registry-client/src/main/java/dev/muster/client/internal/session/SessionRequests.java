@@ -4,7 +4,7 @@ package dev.muster.client.internal.session;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.mapping.MessageMapper;
-import dev.muster.client.internal.mapping.Retry;
+import dev.muster.client.internal.mapping.RetryRule;
 import dev.muster.encoded.v1.EncodedReply;
 import dev.muster.v1.ClientFrame;
 import dev.muster.v1.Error;
@@ -175,7 +175,7 @@ final class SessionRequests {
             owner.writeAnswered();
             writes.executed(reply.getCorrelation(), write);
             write.answer().complete(result);
-        } else if (Retry.SESSION_WRITE.isRetryable(error.getReason())) {
+        } else if (RetryRule.SESSION_WRITE.isRetryable(error.getReason())) {
             owner.requestsRefused(error);
         } else if (error.getReason() == Reason.REASON_SESSION_UNKNOWN) {
             if (write.sendCount() == 1) {

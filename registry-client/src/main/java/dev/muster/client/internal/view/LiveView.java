@@ -9,14 +9,14 @@ import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.ServiceView;
 import dev.muster.client.Subscription;
 import dev.muster.client.internal.connection.HomeCluster;
-import dev.muster.client.internal.connection.Probes;
+import dev.muster.client.internal.connection.NodeProber;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Listeners;
 import dev.muster.client.internal.loop.RestartingLoop;
 import dev.muster.client.internal.mapping.ErrorMapper;
-import dev.muster.client.internal.mapping.Overdue;
-import dev.muster.client.internal.routing.Times;
+import dev.muster.client.internal.mapping.OverdueErrors;
+import dev.muster.client.internal.routing.RoutingTimeouts;
 import dev.muster.v1.Header;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -147,10 +147,10 @@ public final class LiveView implements ServiceView {
     }
 
     private Optional<MusterException> overdue() {
-        Duration unconfirmed = Times.shorter(age(), Duration.ofNanos(loop.nanoTime() - createdNanos));
-        return unconfirmed.compareTo(Times.STALE_VIEW) < 0
+        Duration unconfirmed = RoutingTimeouts.shorter(age(), Duration.ofNanos(loop.nanoTime() - createdNanos));
+        return unconfirmed.compareTo(RoutingTimeouts.STALE_VIEW) < 0
                 ? Optional.empty()
-                : Optional.of(Overdue.problem("confirmed the list of " + service, unconfirmed.toNanos(), ""));
+                : Optional.of(OverdueErrors.problem("confirmed the list of " + service, unconfirmed.toNanos(), ""));
     }
 
     @Override
@@ -199,7 +199,7 @@ public final class LiveView implements ServiceView {
     void frameApplied(ServiceListCopy.FrameResult result, Header header) {
         problem = null;
         ServiceSnapshot shown = current;
-        if (shown == null && cache != null && !diskAnswered && !Probes.isCurrent(header)) {
+        if (shown == null && cache != null && !diskAnswered && !NodeProber.isCurrent(header)) {
             uncompared = header;
             loadFromDisk();
             return;
@@ -231,7 +231,8 @@ public final class LiveView implements ServiceView {
     private boolean isCopyOlderThan(ServiceSnapshot stored, Header header) {
         Position position = stored.position();
         if (position.epochId() != copy.epochId()) {
-            return !Probes.isCurrent(header) && Long.compareUnsigned(copy.epochOrdinal(), position.epochOrdinal()) <= 0;
+            return !NodeProber.isCurrent(header)
+                    && Long.compareUnsigned(copy.epochOrdinal(), position.epochOrdinal()) <= 0;
         }
         boolean isConfirmedSinceRead = header.getAgeMillis() >= 0
                 && TimeUnit.MILLISECONDS.toNanos(header.getAgeMillis()) < loop.nanoTime() - diskAnswerNanos;

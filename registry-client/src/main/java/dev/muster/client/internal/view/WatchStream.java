@@ -2,23 +2,23 @@
 package dev.muster.client.internal.view;
 
 import dev.muster.client.MusterException;
+import dev.muster.client.internal.connection.ConnectionComponents;
 import dev.muster.client.internal.connection.ConnectionMonitor;
-import dev.muster.client.internal.connection.Connections;
 import dev.muster.client.internal.connection.HomeCluster;
 import dev.muster.client.internal.connection.NodePool;
+import dev.muster.client.internal.connection.NodeProber;
 import dev.muster.client.internal.connection.NodeStream;
-import dev.muster.client.internal.connection.Probes;
 import dev.muster.client.internal.loop.Backoff;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
-import dev.muster.client.internal.mapping.Overdue;
-import dev.muster.client.internal.mapping.Retry;
+import dev.muster.client.internal.mapping.OverdueErrors;
+import dev.muster.client.internal.mapping.RetryRule;
+import dev.muster.client.internal.routing.RoutedTraffic;
 import dev.muster.client.internal.routing.Router;
-import dev.muster.client.internal.routing.Times;
-import dev.muster.client.internal.routing.Traffic;
+import dev.muster.client.internal.routing.RoutingTimeouts;
 import dev.muster.client.internal.view.ServiceListCopy.FrameResult;
-import dev.muster.status.Details;
+import dev.muster.status.EventAndErrorDetails;
 import dev.muster.v1.Error;
 import dev.muster.v1.Header;
 import dev.muster.v1.Reason;
@@ -78,7 +78,7 @@ public final class WatchStream {
     private final HomeCluster cluster;
     private final ConnectionMonitor monitor;
     private final Router router;
-    private final Traffic traffic = new Traffic(this::move);
+    private final RoutedTraffic traffic = new RoutedTraffic(this::move);
     private final String clientName;
     private final Backoff backoff;
     private final Set<LiveView> views = new LinkedHashSet<>();
@@ -103,7 +103,7 @@ public final class WatchStream {
     private volatile boolean hasViews;
     private boolean closed;
 
-    public WatchStream(Connections connections, String clientName) {
+    public WatchStream(ConnectionComponents connections, String clientName) {
         this.loop = connections.loop();
         this.nodePool = connections.nodePool();
         this.router = nodePool.router();
@@ -118,16 +118,16 @@ public final class WatchStream {
                 RESUBSCRIBE_PAUSE,
                 request -> connections.calls().readNode(nodePool.home(), RegistryGrpc.getLookupMethod(), request),
                 this::reopen);
-        this.movedNanos = loop.nanoTime() - Times.SILENCE_TIMEOUT.toNanos();
+        this.movedNanos = loop.nanoTime() - RoutingTimeouts.SILENCE_TIMEOUT.toNanos();
         cluster.addListener(reason -> restartViews());
     }
 
     /** Returns an error if the client has views and their confirmation is overdue; otherwise empty. Thread-safe. */
     public Optional<MusterException> problem() {
         long nanos = hasViews ? loop.nanoTime() - confirmedNanos : 0;
-        return nanos < Times.STALE_VIEW.toNanos()
+        return nanos < RoutingTimeouts.STALE_VIEW.toNanos()
                 ? Optional.empty()
-                : Optional.of(Overdue.problem("confirmed the views", nanos, ""));
+                : Optional.of(OverdueErrors.problem("confirmed the views", nanos, ""));
     }
 
     /** Continues to update a view after a restart of the client. The cause is reported as the problem until a frame arrives. */
@@ -150,7 +150,7 @@ public final class WatchStream {
                 hasViews = true;
             }
             view.setProblem(problem);
-            loop.schedule(Times.HELLO_TIMEOUT, view::loadFromDisk);
+            loop.schedule(RoutingTimeouts.HELLO_TIMEOUT, view::loadFromDisk);
             if (allNodesFailed()) {
                 view.loadFromDisk();
             }
@@ -213,7 +213,7 @@ public final class WatchStream {
     private void streamEnded(NodeStream<WatchRequest, WatchResponse> from, CallFailure failure) {
         LOG.debug("the watch stream to {} ended: {}", from.address(), failure.error());
         List<LiveView> causes = permittedViews().stream()
-                .filter(view -> Details.endsStreamFor(failure.error(), view.namespace(), view.service()))
+                .filter(view -> EventAndErrorDetails.endsStreamFor(failure.error(), view.namespace(), view.service()))
                 .toList();
         if (!causes.isEmpty()) {
             causes.forEach(view -> denied.add(view, failure.exception(from.address())));
@@ -300,7 +300,7 @@ public final class WatchStream {
                     observer));
             node.send(hello());
             permittedViews().forEach(this::subscribe);
-            node.expectFrameWithin(Times.HELLO_TIMEOUT);
+            node.expectFrameWithin(RoutingTimeouts.HELLO_TIMEOUT);
         }
 
         void subscribe(LiveView view) {
@@ -349,21 +349,21 @@ public final class WatchStream {
         }
 
         /**
-         * Returns how long the node may be silent before the views move. Moves are at least {@link Times#SILENCE_TIMEOUT} apart,
+         * Returns how long the node may be silent before the views move. Moves are at least {@link RoutingTimeouts#SILENCE_TIMEOUT} apart,
          * because all nodes may be overloaded, and each move adds load.
          */
         private Duration silenceTimeout() {
             if (progressMillis <= 0) {
-                return Times.SILENCE_TIMEOUT;
+                return RoutingTimeouts.SILENCE_TIMEOUT;
             }
-            long untilNextMove = Times.SILENCE_TIMEOUT.toNanos() - (loop.nanoTime() - movedNanos);
-            return Duration.ofNanos(
-                    Math.max(Times.PROGRESS_GRACE.plusMillis(progressMillis).toNanos(), untilNextMove));
+            long untilNextMove = RoutingTimeouts.SILENCE_TIMEOUT.toNanos() - (loop.nanoTime() - movedNanos);
+            return Duration.ofNanos(Math.max(
+                    RoutingTimeouts.PROGRESS_GRACE.plusMillis(progressMillis).toNanos(), untilNextMove));
         }
 
         private void checkAge(Header header) {
             boolean known = header.getAgeMillis() >= 0;
-            if (Probes.isCurrent(header)) {
+            if (NodeProber.isCurrent(header)) {
                 oldNodes = 0;
                 if (leaveTimer != null) {
                     leaveTimer.cancel();
@@ -372,7 +372,7 @@ public final class WatchStream {
             } else if (leaveTimer == null) {
                 oldNodes++;
                 boolean hurry = known && oldNodes < nodePool.addresses().size();
-                leaveTimer = loop.schedule(hurry ? Times.SHORT_STAY : Times.LONG_STAY, this::leave);
+                leaveTimer = loop.schedule(hurry ? RoutingTimeouts.SHORT_STAY : RoutingTimeouts.LONG_STAY, this::leave);
             }
         }
 
@@ -449,7 +449,7 @@ public final class WatchStream {
                 }
                 return;
             }
-            if (view == null || Retry.ANY_CALL.isRetryable(error.getReason())) {
+            if (view == null || RetryRule.ANY_CALL.isRetryable(error.getReason())) {
                 // The node cannot serve this view now, and probably not the other views either. End the stream, so that
                 // all views resume at another node.
                 fail(error);

@@ -14,7 +14,7 @@ import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceView;
 import dev.muster.client.internal.FakeNode;
 import dev.muster.client.internal.TestClient;
-import dev.muster.client.internal.routing.Times;
+import dev.muster.client.internal.routing.RoutingTimeouts;
 import dev.muster.v1.Reason;
 import dev.muster.v1.RegisterResponse;
 import java.io.IOException;
@@ -243,7 +243,7 @@ class SuccessorTest {
         CompletableFuture<LookupResult> lookup = muster.client.lookupAsync(LookupQuery.of("payments"));
         serveUntil(() -> lookup.isDone() || earlier.lookups.get() + earlier.statusRequests.get() > 1);
         later.node.restart();
-        muster.loop.advance(Times.AVOID);
+        muster.loop.advance(RoutingTimeouts.AVOID);
 
         serveUntil(lookup::isDone);
         assertThat(lookup.join().position().epochId()).isEqualTo(laterId);

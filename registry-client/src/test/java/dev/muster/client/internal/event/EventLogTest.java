@@ -22,7 +22,7 @@ import dev.muster.client.internal.FakeSession;
 import dev.muster.client.internal.FakeTail;
 import dev.muster.client.internal.TestClient;
 import dev.muster.client.internal.mapping.ErrorMapper;
-import dev.muster.client.internal.routing.Times;
+import dev.muster.client.internal.routing.RoutingTimeouts;
 import dev.muster.v1.AppendEventResponse;
 import dev.muster.v1.Event;
 import dev.muster.v1.EventFilter;
@@ -198,7 +198,7 @@ class EventLogTest {
         done(feed.ready());
         CompletableFuture<FakeTail> second = CompletableFuture.supplyAsync(other::nextTail);
         await().until(() -> {
-            muster.loop.advance(Times.SILENCE_TIMEOUT);
+            muster.loop.advance(RoutingTimeouts.SILENCE_TIMEOUT);
             return second.isDone();
         });
 
@@ -233,7 +233,7 @@ class EventLogTest {
         FakeTail stream = node.nextTail();
         stream.send(1, 2);
         await().until(() -> received.size() == 1);
-        muster.loop.advance(Times.SILENCE_TIMEOUT.multipliedBy(2));
+        muster.loop.advance(RoutingTimeouts.SILENCE_TIMEOUT.multipliedBy(2));
         assertThat(stream.ended)
                 .as("the listener's time is no silence of the node")
                 .isNotDone();

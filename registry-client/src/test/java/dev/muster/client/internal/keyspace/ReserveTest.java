@@ -158,7 +158,7 @@ class ReserveTest {
 
     @Test
     void lateSetsAreComparedOnlyWithOtherEpochs() {
-        RepeatGuard guard = new RepeatGuard();
+        DuplicateNumberGuard guard = new DuplicateNumberGuard();
 
         assertThat(guard.admits(new KeySet(Key.of(11), 10), 1)).isTrue();
         assertThat(guard.admits(new KeySet(Key.of(1), 10), 1)).isTrue();

@@ -8,14 +8,14 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 final class ReconnectStormDetectorTest {
-    private static final long OUTAGE = Times.OUTAGE.toNanos();
+    private static final long OUTAGE = RoutingTimeouts.OUTAGE.toNanos();
     private final ReconnectStormDetector storm = new ReconnectStormDetector(new Random(1));
 
     @Test
     void changeOfTheLeaderOrOneSlowKeepAliveIsNoStorm() {
         storm.streamEnded(0);
         storm.streamAccepted(OUTAGE - 1);
-        storm.keepAliveAnswered(Times.SLOW_KEEP_ALIVE, OUTAGE);
+        storm.keepAliveAnswered(RoutingTimeouts.SLOW_KEEP_ALIVE, OUTAGE);
         assertThat(storm.isRecovering()).isFalse();
     }
 
@@ -28,8 +28,8 @@ final class ReconnectStormDetectorTest {
     @Test
     void stayBeginsAgainWithASlowKeepAlive() {
         outage();
-        long later = OUTAGE + Times.MAX_STAY.toNanos();
-        storm.keepAliveAnswered(Times.SLOW_KEEP_ALIVE, later);
+        long later = OUTAGE + RoutingTimeouts.MAX_STAY.toNanos();
+        storm.keepAliveAnswered(RoutingTimeouts.SLOW_KEEP_ALIVE, later);
         assertStaysFrom(later);
     }
 
@@ -42,7 +42,7 @@ final class ReconnectStormDetectorTest {
         }
         assertThat(storm.expectsSlowAnswers(OUTAGE)).isFalse();
         assertThat(storm.isRecovering()).isTrue();
-        storm.keepAliveAnswered(Times.SLOW_KEEP_ALIVE, OUTAGE);
+        storm.keepAliveAnswered(RoutingTimeouts.SLOW_KEEP_ALIVE, OUTAGE);
         assertThat(storm.expectsSlowAnswers(OUTAGE)).isTrue();
     }
 
@@ -53,9 +53,9 @@ final class ReconnectStormDetectorTest {
     }
 
     private void assertStaysFrom(long start) {
-        storm.keepAliveAnswered(Duration.ZERO, start + Times.MIN_STAY.toNanos() - 1);
+        storm.keepAliveAnswered(Duration.ZERO, start + RoutingTimeouts.MIN_STAY.toNanos() - 1);
         assertThat(storm.isRecovering()).isTrue();
-        storm.keepAliveAnswered(Duration.ZERO, start + Times.MAX_STAY.toNanos());
+        storm.keepAliveAnswered(Duration.ZERO, start + RoutingTimeouts.MAX_STAY.toNanos());
         assertThat(storm.isRecovering()).isFalse();
     }
 }

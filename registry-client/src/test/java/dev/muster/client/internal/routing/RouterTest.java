@@ -38,7 +38,7 @@ final class RouterTest {
     private final List<Route> closed = new ArrayList<>();
     private final List<Route> streams = new ArrayList<>();
     private final List<Runnable> answers = new ArrayList<>();
-    private final Traffic session = new Traffic(this::connect);
+    private final RoutedTraffic session = new RoutedTraffic(this::connect);
     private long now;
     private long wake = Long.MAX_VALUE;
     private Router router = router(A, B, C);
@@ -51,7 +51,7 @@ final class RouterTest {
         name(A, 1);
         assertThat(router.nodes().leaderOrHome()).isEqualTo(B);
 
-        pass(Times.AVOID);
+        pass(RoutingTimeouts.AVOID);
         name(A, 1);
         assertThat(router.nodes().leaderOrHome()).isEqualTo(A);
         assertThat(router.nodes().nextAfter(C)).isEqualTo(A);
@@ -110,7 +110,7 @@ final class RouterTest {
         follow(B, 1, A, C);
         waitFor(Duration.ofSeconds(2));
         follow(C, 2, A, C);
-        pass(Times.MAX_STEP);
+        pass(RoutingTimeouts.MAX_STEP);
         assertThat(streams).containsExactly(home, home);
     }
 
@@ -118,9 +118,9 @@ final class RouterTest {
     void homeThatAnswersButDoesNotForwardIsLeft() {
         openSession();
         follow(B, 1, A, B, C);
-        waitFor(Times.PATIENCE.minusMillis(1));
+        waitFor(RoutingTimeouts.PATIENCE.minusMillis(1));
         assertThat(probed).extracting(Route::address).containsOnly(A);
-        pass(Times.STEP.multipliedBy(2));
+        pass(RoutingTimeouts.STEP.multipliedBy(2));
         assertThat(streams).extracting(Route::address).containsExactly(A, B);
     }
 
@@ -128,7 +128,7 @@ final class RouterTest {
     void homeThatPausesBrieflyIsKept() {
         openSession();
         follow(B, 1, B, C);
-        waitFor(Times.PATIENCE.dividedBy(2));
+        waitFor(RoutingTimeouts.PATIENCE.dividedBy(2));
         router.served(session);
         pass(TTL);
         assertThat(probed).extracting(Route::address).containsOnly(A, B);
@@ -151,7 +151,7 @@ final class RouterTest {
         Route first = router.nodes().route(A);
         failHome(REFUSED);
         assertThat(closed).isEmpty();
-        pass(Times.MIN_CONNECTION_AGE);
+        pass(RoutingTimeouts.MIN_CONNECTION_AGE);
         failHome(REFUSED);
         router.failed(first, NO_CONNECTION, false);
         assertThat(closed).containsExactly(first);
@@ -159,16 +159,16 @@ final class RouterTest {
 
     @Test
     void callThatQueuesBehindOtherWritesCausesNoProbe() {
-        Traffic call = new Traffic(() -> {});
+        RoutedTraffic call = new RoutedTraffic(() -> {});
         Route route = router.route(call, A);
         router.heard(route);
         router.awaits(call, Duration.ZERO);
         for (int i = 0; i < 100; i++) {
-            pass(Times.STEP.dividedBy(2));
+            pass(RoutingTimeouts.STEP.dividedBy(2));
             router.written(route);
         }
         assertThat(probed).isEmpty();
-        pass(Times.STEP);
+        pass(RoutingTimeouts.STEP);
         assertThat(probed).containsExactly(route);
     }
 
@@ -191,7 +191,7 @@ final class RouterTest {
         router.awaits(session, Duration.ofSeconds(4));
         pass(Duration.ofMillis(3_999));
         assertThat(probed).isEmpty();
-        pass(Times.STEP);
+        pass(RoutingTimeouts.STEP);
         assertThat(probed).isNotEmpty();
     }
 
@@ -199,12 +199,12 @@ final class RouterTest {
     void afterAnOutageTheSearchBeginsLate() {
         Route home = openSession();
         router.sessionFailed(home, NO_LEADER, true, TTL);
-        pass(Times.OUTAGE);
+        pass(RoutingTimeouts.OUTAGE);
         router.sessionAccepted(home, B, 1);
         follow(C, 2, B, C);
-        waitFor(Times.STORM_PATIENCE.minusMillis(1));
+        waitFor(RoutingTimeouts.STORM_PATIENCE.minusMillis(1));
         assertThat(probed).isEmpty();
-        pass(Times.MAX_STEP);
+        pass(RoutingTimeouts.MAX_STEP);
         assertThat(router.nodes().home()).isNotEqualTo(A);
     }
 
@@ -212,7 +212,7 @@ final class RouterTest {
     void sessionMovesToAConnectionWithTheNewCertificateOnlyAfterItWorks() {
         Route old = openSession();
         follow(B, 1, A);
-        pass(Times.SETTLING);
+        pass(RoutingTimeouts.SETTLING);
 
         router.certificateChecked(true);
         router.keepAliveAnswered(Duration.ofMillis(1));
@@ -266,7 +266,7 @@ final class RouterTest {
         follow(B, 1, A, B, C);
         Route old = openSession();
         router.requestsAnswered(busy ? RequestRate.BUSY_REQUESTS : 0);
-        pass(Times.SETTLING);
+        pass(RoutingTimeouts.SETTLING);
         reports.put(B, new ProbeResult(State.UNREACHABLE));
 
         checkCertificate(true);
@@ -287,7 +287,7 @@ final class RouterTest {
     void connectionThatTheSessionBringsBackIsReplacedAtTheNextCheck() {
         Route old = openSession();
         follow(B, 1, A);
-        pass(Times.SETTLING);
+        pass(RoutingTimeouts.SETTLING);
         checkCertificate(true);
         reports.put(A, new ProbeResult(State.NOT_READY));
         keepAlive();
@@ -321,7 +321,7 @@ final class RouterTest {
         openBusySession();
         for (int i = 0; i < 3; i++) {
             probed.clear();
-            pass(Times.SETTLING);
+            pass(RoutingTimeouts.SETTLING);
             keepAlive();
             keepAlive();
             assertThat(probed).extracting(Route::address).containsExactly(follower);
@@ -331,7 +331,7 @@ final class RouterTest {
 
         reports.remove(B);
         follow(C, 2, A, C);
-        waitFor(Times.STEP.multipliedBy(3));
+        waitFor(RoutingTimeouts.STEP.multipliedBy(3));
         router.sessionAccepted(connected, C, 2);
         router.served(session);
         keepAlive();
@@ -339,7 +339,7 @@ final class RouterTest {
         assertThat(streams).containsExactly(connected);
         assertThat(probed).extracting(Route::address).doesNotContain(C);
 
-        pass(Times.MIN_RETURN.dividedBy(Times.RETURN_TO_FOLLOW));
+        pass(RoutingTimeouts.MIN_RETURN.dividedBy(RoutingTimeouts.RETURN_TO_FOLLOW));
         keepAlive();
 
         assertThat(streams).extracting(Route::address).containsExactly(follower, C);
@@ -352,7 +352,7 @@ final class RouterTest {
         reports.put(A, new ProbeResult(State.UNREACHABLE));
         probed.clear();
 
-        pass(Times.SETTLING);
+        pass(RoutingTimeouts.SETTLING);
         keepAlive();
 
         assertThat(probed).extracting(Route::address).containsExactly(A, C);
@@ -364,14 +364,14 @@ final class RouterTest {
         openBusySession();
         reports.remove(B);
         follow(C, 2, A, C);
-        waitFor(Times.STEP.multipliedBy(2));
+        waitFor(RoutingTimeouts.STEP.multipliedBy(2));
         assertThat(streams).last().extracting(Route::address).isEqualTo(A);
         probed.clear();
 
-        waitFor(Times.NEW_TERM.minusMillis(1));
+        waitFor(RoutingTimeouts.NEW_TERM.minusMillis(1));
         assertThat(probed).isEmpty();
 
-        pass(Times.STEP);
+        pass(RoutingTimeouts.STEP);
         assertThat(probed).isNotEmpty();
     }
 
@@ -383,10 +383,10 @@ final class RouterTest {
         reports.remove(B);
         reports.put(A, new ProbeResult(State.NOT_READY, A, "", termOfWitness));
 
-        waitFor(Times.ELECTION);
+        waitFor(RoutingTimeouts.ELECTION);
         assertThat(probed.stream().anyMatch(route -> route.address().equals(C))).isEqualTo(isAskedEarly);
 
-        pass(Times.MAX_STEP);
+        pass(RoutingTimeouts.MAX_STEP);
         assertThat(probed).extracting(Route::address).contains(C);
     }
 
@@ -396,7 +396,7 @@ final class RouterTest {
         follow(B, 1, A, B, C);
         openSession();
 
-        pass(Times.SETTLING);
+        pass(RoutingTimeouts.SETTLING);
         keepAlive();
 
         assertThat(probed).isEmpty();
@@ -493,7 +493,7 @@ final class RouterTest {
     }
 
     private Router router(String... endpoints) {
-        return new Router(List.of(endpoints), () -> now, () -> 0, new Actions() {
+        return new Router(List.of(endpoints), () -> now, () -> 0, new RouterEffects() {
             @Override
             public void probe(Route route, Consumer<ProbeResult> result) {
                 probed.add(route);

@@ -9,7 +9,7 @@ import dev.muster.client.internal.FakeNode;
 import dev.muster.client.internal.FakeSession;
 import dev.muster.client.internal.FakeWatch;
 import dev.muster.client.internal.TestClient;
-import dev.muster.client.internal.routing.Times;
+import dev.muster.client.internal.routing.RoutingTimeouts;
 import dev.muster.v1.Error;
 import dev.muster.v1.Reason;
 import dev.muster.v1.StatusResponse;
@@ -68,7 +68,7 @@ class HomeNodeTest {
         accept(home).end(LEADER_LOST);
         for (int attempt = 0; attempt < 2; attempt++) {
             FakeSession waiting = home.nextSession();
-            muster.advanceAndAwaitAnswers(Times.ELECTION_WAIT.dividedBy(2), 0);
+            muster.advanceAndAwaitAnswers(RoutingTimeouts.ELECTION_WAIT.dividedBy(2), 0);
             waiting.end(LEADER_LOST);
         }
 
@@ -82,8 +82,8 @@ class HomeNodeTest {
         direct.answerHello(11, leader.address(), FakeSession.EPOCH);
 
         assertThat(timeUntilNextStream(direct))
-                .isGreaterThanOrEqualTo(Times.BUSY_AFTERMATH)
-                .isLessThan(Times.BUSY_AFTERMATH.plus(TestClient.TTL));
+                .isGreaterThanOrEqualTo(RoutingTimeouts.BUSY_AFTERMATH)
+                .isLessThan(RoutingTimeouts.BUSY_AFTERMATH.plus(TestClient.TTL));
         assertThat(home.nextSession().hello().getSession()).isEqualTo(11);
     }
 
@@ -110,7 +110,7 @@ class HomeNodeTest {
         FakeSession away = leader.nextSession();
         away.answerHello(11);
 
-        assertThat(timeUntilNextStream(away)).isGreaterThanOrEqualTo(Times.MIN_RETURN.multipliedBy(2));
+        assertThat(timeUntilNextStream(away)).isGreaterThanOrEqualTo(RoutingTimeouts.MIN_RETURN.multipliedBy(2));
         assertThat(home.nextSession().hello().getSession()).isEqualTo(11);
     }
 

@@ -9,7 +9,7 @@ import dev.muster.client.WriteResult;
 import dev.muster.client.internal.FakeNode;
 import dev.muster.client.internal.FakeSession;
 import dev.muster.client.internal.TestClient;
-import dev.muster.client.internal.routing.Times;
+import dev.muster.client.internal.routing.RoutingTimeouts;
 import dev.muster.v1.ClientHello;
 import dev.muster.v1.Error;
 import dev.muster.v1.Reason;
@@ -145,8 +145,8 @@ class SessionNodesTest {
         CompletableFuture<WriteResult> write = muster.write("w");
         Request sent = first.request();
         other.status = request -> follows(other.address());
-        muster.advanceAndAwaitAnswers(Times.STEP, 0);
-        muster.advanceAndAwaitAnswers(Times.STEP, 0);
+        muster.advanceAndAwaitAnswers(RoutingTimeouts.STEP, 0);
+        muster.advanceAndAwaitAnswers(RoutingTimeouts.STEP, 0);
 
         FakeSession second = other.nextSession();
         second.answerHello(11);
@@ -169,7 +169,7 @@ class SessionNodesTest {
         first.answerHello(11);
         Request sent = first.request();
         await().until(() -> {
-            muster.advanceAndAwaitAnswers(Times.STEP, 0);
+            muster.advanceAndAwaitAnswers(RoutingTimeouts.STEP, 0);
             return probes.get() >= 10;
         });
         first.accept(sent, 100);
@@ -186,7 +186,7 @@ class SessionNodesTest {
         first.request();
         first.end(Error.newBuilder().setReason(Reason.REASON_STALE_TERM).build());
         FakeSession second = node.nextSession();
-        muster.advanceAndAwaitAnswers(Times.OUTAGE, 0);
+        muster.advanceAndAwaitAnswers(RoutingTimeouts.OUTAGE, 0);
         second.answerHello(11);
         Request sent = second.request();
         AtomicInteger probes = new AtomicInteger();
@@ -196,7 +196,7 @@ class SessionNodesTest {
         };
 
         for (int i = 0; i < 15; i++) {
-            muster.advanceAndAwaitAnswers(Times.STEP, 0);
+            muster.advanceAndAwaitAnswers(RoutingTimeouts.STEP, 0);
         }
 
         assertThat(probes).hasValue(0);
@@ -217,12 +217,12 @@ class SessionNodesTest {
         first.answerHello(11);
         first.request();
         await().until(() -> {
-            muster.advanceAndAwaitAnswers(Times.STEP, 1);
+            muster.advanceAndAwaitAnswers(RoutingTimeouts.STEP, 1);
             return probes.get() > 0;
         });
 
         for (int i = 0; i < 3; i++) {
-            muster.advanceAndAwaitAnswers(Times.STEP, 1);
+            muster.advanceAndAwaitAnswers(RoutingTimeouts.STEP, 1);
         }
         late.complete(StatusResponse.getDefaultInstance());
         assertThat(probes).hasValue(1);
@@ -266,12 +266,12 @@ class SessionNodesTest {
             Request sent, CompletableFuture<WriteResult> write, String leader, int hangingCalls) {
         AtomicInteger intervals = new AtomicInteger();
         await().until(() -> {
-            muster.advanceAndAwaitAnswers(Times.STEP, hangingCalls);
+            muster.advanceAndAwaitAnswers(RoutingTimeouts.STEP, hangingCalls);
             intervals.incrementAndGet();
             return muster.calls.streams() >= 2;
         });
-        assertThat(Times.STEP.multipliedBy(intervals.get()))
-                .isGreaterThanOrEqualTo(Times.PATIENCE)
+        assertThat(RoutingTimeouts.STEP.multipliedBy(intervals.get()))
+                .isGreaterThanOrEqualTo(RoutingTimeouts.PATIENCE)
                 .isLessThan(TestClient.TTL.dividedBy(3));
         FakeSession second = other.nextSession();
         assertThat(second.answerHello(11, leader, FakeSession.EPOCH).getSession())
@@ -286,7 +286,7 @@ class SessionNodesTest {
         muster.startWrite("w");
         FakeSession first = node.nextSession();
         first.hello();
-        muster.loop.advance(Times.HELLO_TIMEOUT);
+        muster.loop.advance(RoutingTimeouts.HELLO_TIMEOUT);
 
         other.nextSession().answerHello(11);
         done(first.ended);

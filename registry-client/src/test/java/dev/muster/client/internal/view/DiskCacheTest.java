@@ -12,7 +12,7 @@ import dev.muster.client.ServiceView;
 import dev.muster.client.internal.FakeNode;
 import dev.muster.client.internal.FakeWatch;
 import dev.muster.client.internal.TestClient;
-import dev.muster.client.internal.routing.Times;
+import dev.muster.client.internal.routing.RoutingTimeouts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -175,7 +175,7 @@ class DiskCacheTest {
         try (TestClient next = client()) {
             ServiceView view = next.client.view("payments");
             node.nextWatch();
-            next.loop.advance(Times.HELLO_TIMEOUT);
+            next.loop.advance(RoutingTimeouts.HELLO_TIMEOUT);
 
             assertThat(ids(done(view.ready()))).containsExactly("a");
         }
@@ -385,7 +385,7 @@ class DiskCacheTest {
         other.kill();
         try (TestClient plain = new TestClient(node, other)) {
             ServiceView view = plain.client.view("payments");
-            plain.loop.advance(Times.HELLO_TIMEOUT);
+            plain.loop.advance(RoutingTimeouts.HELLO_TIMEOUT);
 
             assertThat(view.current()).isEmpty();
             assertThat(view.isFromDisk()).isFalse();

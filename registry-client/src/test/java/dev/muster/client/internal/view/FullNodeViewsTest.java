@@ -9,7 +9,7 @@ import dev.muster.client.ServiceView;
 import dev.muster.client.internal.FakeNode;
 import dev.muster.client.internal.FakeWatch;
 import dev.muster.client.internal.TestClient;
-import dev.muster.client.internal.routing.Times;
+import dev.muster.client.internal.routing.RoutingTimeouts;
 import dev.muster.v1.Reason;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -69,7 +69,9 @@ final class FullNodeViewsTest {
         FakeWatch next = second.nextWatch();
         next.answerHello();
 
-        for (long left = Times.CAPACITY_MOVE_PAUSE.dividedBy(WatchStream.RESUBSCRIBE_PAUSE); left > 0; left--) {
+        for (long left = RoutingTimeouts.CAPACITY_MOVE_PAUSE.dividedBy(WatchStream.RESUBSCRIBE_PAUSE);
+                left > 0;
+                left--) {
             String message = "refusal " + left;
             next.refuse(
                     next.subscription().getWatch(),

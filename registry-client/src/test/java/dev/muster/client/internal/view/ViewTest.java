@@ -15,9 +15,9 @@ import dev.muster.client.Subscription;
 import dev.muster.client.internal.FakeNode;
 import dev.muster.client.internal.FakeWatch;
 import dev.muster.client.internal.TestClient;
-import dev.muster.client.internal.connection.Probes;
+import dev.muster.client.internal.connection.NodeProber;
 import dev.muster.client.internal.mapping.ErrorMapper;
-import dev.muster.client.internal.routing.Times;
+import dev.muster.client.internal.routing.RoutingTimeouts;
 import dev.muster.status.ErrorStatus;
 import dev.muster.v1.LookupResponse;
 import dev.muster.v1.Reason;
@@ -251,7 +251,7 @@ class ViewTest {
     @Test
     void silentStreamIsLeftAndTheListKeptWhileItsAgeGrows() {
         StartedView started = startedView("a");
-        Duration almost = Times.SILENCE_TIMEOUT.minusSeconds(1);
+        Duration almost = RoutingTimeouts.SILENCE_TIMEOUT.minusSeconds(1);
         muster.loop.advance(almost);
         assertThat(started.view.age()).isEqualTo(almost);
         assertThat(other.watches).isEmpty();
@@ -259,7 +259,7 @@ class ViewTest {
         FakeWatch second = other.nextWatch();
         done(started.stream.ended);
         assertThat(ids(started.view)).containsExactly("a");
-        assertThat(started.view.age()).isEqualTo(Times.SILENCE_TIMEOUT);
+        assertThat(started.view.age()).isEqualTo(RoutingTimeouts.SILENCE_TIMEOUT);
         second.answerHello();
         second.delta(second.subscription().getWatch(), 10, 10, List.of(), List.of());
 
@@ -269,7 +269,7 @@ class ViewTest {
     @Test
     void nodeThatMissesItsAnnouncedProgressIsLeftEarlyButNotTheNextOneToo() {
         ServiceView view = muster.client.view("payments");
-        Duration overdue = Times.PROGRESS_GRACE.plusSeconds(2);
+        Duration overdue = RoutingTimeouts.PROGRESS_GRACE.plusSeconds(2);
         FakeWatch first = serve(node.nextWatch().progressEvery(2_000), view, 10);
         muster.loop.advance(overdue);
         done(first.ended);
@@ -411,7 +411,7 @@ class ViewTest {
         ServiceView view = muster.client.view("payments");
         FakeWatch mute = other.nextWatch();
         node.restart();
-        muster.loop.advance(Times.HELLO_TIMEOUT);
+        muster.loop.advance(RoutingTimeouts.HELLO_TIMEOUT);
         done(mute.ended);
         FakeWatch stream = node.nextWatch();
         stream.answerHello();
@@ -423,14 +423,14 @@ class ViewTest {
     @Test
     void nodeWhoseListGrowsOldIsLeft() {
         StartedView started = startedView("a");
-        started.stream.age(Probes.MAX_AGE.toMillis()).progress(11);
+        started.stream.age(NodeProber.MAX_AGE.toMillis()).progress(11);
         await().until(() -> started.view.revision() == 11);
-        muster.loop.advance(Times.LONG_STAY);
+        muster.loop.advance(RoutingTimeouts.LONG_STAY);
         assertThat(other.watches).as("an election is no reason to leave").isEmpty();
 
-        started.stream.age(Probes.MAX_AGE.toMillis() + 1).progress(12);
+        started.stream.age(NodeProber.MAX_AGE.toMillis() + 1).progress(12);
         await().until(() -> started.view.revision() == 12);
-        muster.loop.advance(Times.SHORT_STAY);
+        muster.loop.advance(RoutingTimeouts.SHORT_STAY);
 
         done(started.stream.ended);
         FakeWatch next = other.nextWatch();
@@ -443,14 +443,14 @@ class ViewTest {
     void nodeThatDoesNotKnowItsAgeHasTimeToLearnIt() {
         ServiceView view = muster.client.view("payments");
         FakeWatch stream = serve(node, view, -1, 10);
-        muster.loop.advance(Times.LONG_STAY.minusMillis(1));
+        muster.loop.advance(RoutingTimeouts.LONG_STAY.minusMillis(1));
         stream.age(0).progress(11);
         await().until(() -> view.revision() == 11);
-        muster.loop.advance(Times.LONG_STAY);
+        muster.loop.advance(RoutingTimeouts.LONG_STAY);
 
         stream.age(-1).progress(12);
         await().until(() -> view.revision() == 12);
-        muster.loop.advance(Times.LONG_STAY);
+        muster.loop.advance(RoutingTimeouts.LONG_STAY);
 
         done(stream.ended);
     }
@@ -460,11 +460,11 @@ class ViewTest {
         long old = Duration.ofMinutes(1).toMillis();
         ServiceView view = muster.client.view("payments");
         FakeWatch first = serve(node, view, old, 10);
-        muster.loop.advance(Times.SHORT_STAY);
+        muster.loop.advance(RoutingTimeouts.SHORT_STAY);
         done(first.ended);
 
         FakeWatch second = serve(other, view, old, 11);
-        muster.loop.advance(Times.LONG_STAY.minusMillis(1));
+        muster.loop.advance(RoutingTimeouts.LONG_STAY.minusMillis(1));
         second.progress(12);
         await().until(() -> view.revision() == 12);
         muster.loop.advance(Duration.ofMillis(1));

@@ -7,9 +7,9 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Message;
 import dev.muster.core.keyspace.Uint128;
 import dev.muster.response.Body;
-import dev.muster.response.Elements;
+import dev.muster.response.LazyTexts;
+import dev.muster.response.ListElements;
 import dev.muster.response.ListMessage;
-import dev.muster.response.Texts;
 import dev.muster.v1.Moment;
 import dev.muster.v1.Number;
 import java.io.IOException;
@@ -61,8 +61,8 @@ public final class MessageWriter {
             throw new UncheckedIOException("a StringWriter does not fail", e);
         }
         String head = text.append(after).toString();
-        Elements elements = message.elements();
-        Iterable<String> parts = Texts.list(
+        ListElements elements = message.elements();
+        Iterable<String> parts = LazyTexts.list(
                 head.substring(0, listEnd.get()),
                 () -> IntStream.range(0, elements.count())
                         .mapToObj(i -> toJson(elements.get(i)))

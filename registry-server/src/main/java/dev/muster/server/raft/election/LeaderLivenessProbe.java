@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * refuses a new connection. Even this may be wrong for the rest of the cluster. An unnecessary election then costs a
  * short unavailability, but no safety: elections and reads do not depend on assumptions about time.
  *
- * <p>A host that is lost closes nothing. While the connection stays open, {@link SilentLeader} decides.
+ * <p>A host that is lost closes nothing. While the connection stays open, {@link SilentLeaderDetector} decides.
  *
  * <p>The followers start their elections one after the other, so that the votes do not split. The follower with the
  * longest log is first, because it does not vote for a node with a shorter log. If its election fails, the ordinary
@@ -59,7 +59,7 @@ public final class LeaderLivenessProbe implements ReplicaListener, AutoCloseable
     private final Supplier<List<Peer>> members;
     private final BooleanSupplier hasBacklog;
     private final ToIntFunction<Peer> compareLog;
-    private final SilentLeader silence;
+    private final SilentLeaderDetector silence;
     private final BiConsumer<Leadership, String> startElection;
 
     @GuardedBy("this")
@@ -87,7 +87,7 @@ public final class LeaderLivenessProbe implements ReplicaListener, AutoCloseable
             Supplier<List<Peer>> members,
             BooleanSupplier hasBacklog,
             ToIntFunction<Peer> compareLog,
-            SilentLeader silence,
+            SilentLeaderDetector silence,
             BiConsumer<Leadership, String> startElection) {
         this.silence = silence;
         this.self = self;
@@ -154,7 +154,7 @@ public final class LeaderLivenessProbe implements ReplicaListener, AutoCloseable
             if (!setConnection(leader, socket)) {
                 return false;
             }
-            try (SilentLeader.Watch watch = silence.watch(leader, new TcpHandshakes(address), roundTrip)) {
+            try (SilentLeaderDetector.Watch watch = silence.watch(leader, new TcpHandshakes(address), roundTrip)) {
                 while (staysOpen(socket, watch.delay())) {
                     if (actsOnVerdict(leader, watch)) {
                         return false;
@@ -173,15 +173,15 @@ public final class LeaderLivenessProbe implements ReplicaListener, AutoCloseable
      * still needs the agreement of this one to replace a leader that has stepped down.
      */
     private void watchWithoutConnection(Leadership leader, InetSocketAddress address) throws InterruptedException {
-        try (SilentLeader.Watch watch = silence.watch(leader, new TcpHandshakes(address), Duration.ZERO)) {
+        try (SilentLeaderDetector.Watch watch = silence.watch(leader, new TcpHandshakes(address), Duration.ZERO)) {
             while (silence.isCongested() && isCurrent(leader) && !actsOnVerdict(leader, watch)) {
                 pause(leader, watch.delay().toMillis() + 1);
             }
         }
     }
 
-    private boolean actsOnVerdict(Leadership leader, SilentLeader.Watch watch) throws InterruptedException {
-        Optional<SilentLeader.Verdict> verdict = watch.check();
+    private boolean actsOnVerdict(Leadership leader, SilentLeaderDetector.Watch watch) throws InterruptedException {
+        Optional<SilentLeaderDetector.Verdict> verdict = watch.check();
         if (verdict.isPresent()) {
             succeed(leader, watch, verdict.get());
         }
@@ -202,7 +202,7 @@ public final class LeaderLivenessProbe implements ReplicaListener, AutoCloseable
         }
     }
 
-    private void succeed(Leadership leader, SilentLeader.Watch watch, SilentLeader.Verdict verdict)
+    private void succeed(Leadership leader, SilentLeaderDetector.Watch watch, SilentLeaderDetector.Verdict verdict)
             throws InterruptedException {
         Map<Peer, Integer> logs = compareLogs(verdict.rivals());
         if (!canWin(logs)) {

@@ -13,7 +13,7 @@ import java.util.List;
  * Tests with TCP handshakes whether another host is up. A kernel completes them even for a process that is paused or
  * overloaded. No method blocks. Not thread-safe.
  */
-final class TcpHandshakes implements SilentLeader.Handshakes {
+final class TcpHandshakes implements SilentLeaderDetector.Handshakes {
     private final InetSocketAddress address;
     private final List<SocketChannel> attempts = new ArrayList<>();
     private boolean hasFailedLocally;

@@ -8,10 +8,10 @@
  * <ul>
  *   <li>The leader's port closes a connection, and refuses a new one ({@code LeaderLivenessProbe}): after a few
  *       milliseconds.
- *   <li>A heartbeat is 40 ms overdue, and five TCP handshakes, 20 ms apart, get no answer ({@code SilentLeader},
+ *   <li>A heartbeat is 40 ms overdue, and five TCP handshakes, 20 ms apart, get no answer ({@code SilentLeaderDetector},
  *       {@code TcpHandshakes}): 0.2 s after recent writes, otherwise up to 0.4 s; plus round trips.
- *   <li>The leader answers that it has stepped down ({@code SilentLeader}): after the same time.
- *   <li>The host completes a handshake, but the leader stays silent (Ratis, {@code SilentLeader}): after 0.5 to 1 s.
+ *   <li>The leader answers that it has stepped down ({@code SilentLeaderDetector}): after the same time.
+ *   <li>The host completes a handshake, but the leader stays silent (Ratis, {@code SilentLeaderDetector}): after 0.5 to 1 s.
  * </ul>
  *
  * <p>Except in the first case, a majority has to agree that the leader is lost. Followers ask each other what they
@@ -29,7 +29,7 @@
  *
  * <p>A leader sends heartbeats every 50 ms for a second after each entry, and otherwise every 250 ms
  * ({@code HeartbeatTimes}). While elections or process pauses recur, {@code ElectionTimeouts} grow up to 12 s, and the
- * waits of {@code SilentLeader} and {@code AppendStallDetector} with them. That needs reflection until Ratis can change
+ * waits of {@code SilentLeaderDetector} and {@code AppendStallDetector} with them. That needs reflection until Ratis can change
  * timeouts at run time.
  *
  * <p>Rejected: shorter timeouts (leadership is lost under load); longer ones always (a hanging leader stops writes for

@@ -3,7 +3,7 @@ package dev.muster.server.raft.leader;
 
 import dev.muster.server.leadership.Evidence;
 import dev.muster.server.raft.replication.CommitProgress.Follower;
-import dev.muster.server.raft.timeout.Congestion;
+import dev.muster.server.raft.timeout.CongestionDetector;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  */
 public final class CongestedLeader {
     /**
-     * If there was {@link Congestion} when this node was elected, later congestion counts as inherited from the
+     * If there was {@link CongestionDetector} when this node was elected, later congestion counts as inherited from the
      * previous leader until there has been none for this time. A leader waits longer before it steps down for an
      * inherited fault, because the last election has not cured it.
      */
@@ -26,7 +26,7 @@ public final class CongestedLeader {
 
     private final String self;
     private final Duration limit;
-    private final Congestion congestion;
+    private final CongestionDetector congestion;
     private final LongSupplier nanos;
 
     private boolean isNewLeader = true;
@@ -34,7 +34,7 @@ public final class CongestedLeader {
     private volatile boolean confirmsLate;
 
     /** Creates a detector. {@code limit} is the configured maximum election timeout. */
-    public CongestedLeader(String self, Duration limit, Congestion congestion, LongSupplier nanos) {
+    public CongestedLeader(String self, Duration limit, CongestionDetector congestion, LongSupplier nanos) {
         this.self = self;
         this.limit = limit;
         this.congestion = congestion;

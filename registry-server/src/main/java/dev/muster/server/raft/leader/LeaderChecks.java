@@ -5,10 +5,10 @@ import dev.muster.server.leadership.LeadershipController;
 import dev.muster.server.leadership.StepDownReason;
 import dev.muster.server.raft.gossip.MemberGossip;
 import dev.muster.server.raft.log.GroupCommit;
-import dev.muster.server.raft.log.OpenWrites;
+import dev.muster.server.raft.log.PendingWriteState;
 import dev.muster.server.raft.replication.CommitProgress;
 import dev.muster.server.raft.replication.LeaderConfirmations;
-import dev.muster.server.raft.timeout.Congestion;
+import dev.muster.server.raft.timeout.CongestionDetector;
 import dev.muster.server.replica.Peer;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +25,7 @@ public record LeaderChecks(
         ReplicaWatchdog watchdog,
         GroupCommit groupCommit,
         CommitProgress commits,
-        Congestion congestion,
+        CongestionDetector congestion,
         CongestedLeader congestedLeader,
         LeaderConfirmations confirmations,
         MemberReplies members,
@@ -63,7 +63,7 @@ public record LeaderChecks(
             groupCommit.probeAfterFailure();
         }
         // Until the first command of the term is applied, all writes wait for it.
-        OpenWrites writes = hasTermStarted ? groupCommit.openWrites() : OpenWrites.WAITING;
+        PendingWriteState writes = hasTermStarted ? groupCommit.openWrites() : PendingWriteState.WAITING;
         controller.observe(StepDownReason.STALLED_COMMITS, commits.check(indexes, writes, members::followers));
         controller.observe(
                 StepDownReason.CONGESTION, congestedLeader.check(confirmations::unconfirmedNanos, members::followers));

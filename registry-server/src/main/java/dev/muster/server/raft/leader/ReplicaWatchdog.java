@@ -57,7 +57,8 @@ public final class ReplicaWatchdog {
      */
     boolean checkLeader() {
         DivisionInfo info = division.getInfo();
-        // Reads the role only once, because it can change at any time. The time for which this node heard no leader as a candidate
+        // Reads the role only once, because it can change at any time. The time for which this node heard no leader as
+        // a candidate
         // must not make it step down when it has just been elected.
         boolean leads = info.isLeader();
         long silence = leads ? confirmations.silenceNanos() : leaderSilenceNanos(info);

@@ -134,11 +134,11 @@ public final class GroupCommit implements AutoCloseable {
         return outcomes;
     }
 
-    public synchronized OpenWrites openWrites() {
+    public synchronized PendingWriteState openWrites() {
         if (hasLastEntryFailed) {
-            return OpenWrites.REFUSED;
+            return PendingWriteState.REFUSED;
         }
-        return isIdle() ? OpenWrites.NONE : OpenWrites.WAITING;
+        return isIdle() ? PendingWriteState.NONE : PendingWriteState.WAITING;
     }
 
     /**

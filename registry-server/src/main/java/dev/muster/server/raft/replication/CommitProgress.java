@@ -2,7 +2,7 @@
 package dev.muster.server.raft.replication;
 
 import dev.muster.server.leadership.Evidence;
-import dev.muster.server.raft.log.OpenWrites;
+import dev.muster.server.raft.log.PendingWriteState;
 import dev.muster.server.raft.timeout.ElectionTimeouts;
 import dev.muster.server.raft.transport.PeerAddresses;
 import dev.muster.server.replica.Peer;
@@ -74,9 +74,9 @@ public final class CommitProgress {
     }
 
     /** Returns evidence if the leader cannot commit. */
-    public Optional<Evidence> check(Log log, OpenWrites writes, Supplier<List<Follower>> others) {
+    public Optional<Evidence> check(Log log, PendingWriteState writes, Supplier<List<Follower>> others) {
         long now = nanos.getAsLong();
-        boolean isSettled = writes == OpenWrites.NONE && log.committed() >= log.durable();
+        boolean isSettled = writes == PendingWriteState.NONE && log.committed() >= log.durable();
         if (isSettled || log.committed() != lastLog.committed()) {
             lastCommit = now;
         }
@@ -130,8 +130,9 @@ public final class CommitProgress {
                         .isPresent();
     }
 
-    private String describe(OpenWrites writes) {
-        return "the log of " + self + (writes == OpenWrites.REFUSED ? " refuses them" : " does not complete them")
+    private String describe(PendingWriteState writes) {
+        return "the log of " + self
+                + (writes == PendingWriteState.REFUSED ? " refuses them" : " does not complete them")
                 + ", although it waits for no disk and no link; if that lasts, restart " + self
                 + ", and please report it";
     }

@@ -5,7 +5,7 @@ import dev.muster.internal.v1.PeerView;
 import dev.muster.server.raft.background.BackgroundTasks;
 import dev.muster.server.raft.gossip.MemberGossip;
 import dev.muster.server.raft.log.DamagedEntryPolicy;
-import dev.muster.server.raft.timeout.Congestion;
+import dev.muster.server.raft.timeout.CongestionDetector;
 import dev.muster.server.raft.timeout.HeartbeatTimes;
 import dev.muster.server.raft.transport.FrameKind;
 import dev.muster.server.raft.transport.PeerLink;
@@ -89,7 +89,7 @@ public final class PeerAppender extends LogAppenderBase {
     private final PeerLink heartbeatLink;
     private final HeartbeatTimes heartbeats;
     private final AppendStallDetector flow;
-    private final Congestion congestion;
+    private final CongestionDetector congestion;
     private final MessageThrottle warnings = new MessageThrottle(System::nanoTime);
     private final Thread heartbeatThread;
     /** The backoff after rejected entries. Confined to the sender thread. */
@@ -121,7 +121,7 @@ public final class PeerAppender extends LogAppenderBase {
             LeaderConfirmations confirmations,
             PeerLinkFactory links,
             DamagedEntryPolicy damagedCopies,
-            Congestion congestion,
+            CongestionDetector congestion,
             AppendStallDetector flow) {
         super(server, leaderState, follower);
         this.confirmations = confirmations;

@@ -6,7 +6,7 @@ import dev.muster.core.snapshot.NewerSnapshotException;
 import dev.muster.core.snapshot.SnapshotCodec;
 import dev.muster.core.snapshot.SnapshotSize;
 import dev.muster.files.DurableFile;
-import dev.muster.server.replica.LocatedState;
+import dev.muster.server.replica.StateAtLogPosition;
 import dev.muster.server.storage.DataFolder;
 import dev.muster.server.storage.StorageException;
 import java.io.File;
@@ -65,10 +65,10 @@ public final class SnapshotStore implements StateMachineStorage {
      * Fsyncs the existing snapshots, because the process that wrote them may have been killed before its fsync, and
      * reads the newest readable one. Renames damaged snapshots. Refuses a snapshot of a newer release.
      */
-    public synchronized @Nullable LocatedState load() throws IOException {
+    public synchronized @Nullable StateAtLogPosition load() throws IOException {
         latest = null;
         syncAll();
-        LocatedState newest = newest((file, cause) -> {
+        StateAtLogPosition newest = newest((file, cause) -> {
             LOG.error("snapshot {} is damaged and was renamed: {}", file, cause.toString());
             Files.move(file, file.resolveSibling(file.getFileName() + ".damaged"));
         });
@@ -114,7 +114,7 @@ public final class SnapshotStore implements StateMachineStorage {
      * handles damaged snapshots.
      */
     @Nullable
-    public LocatedState newest(DamageHandler damageHandler) throws IOException {
+    public StateAtLogPosition newest(DamageHandler damageHandler) throws IOException {
         for (Path file : newestFirst()) {
             try {
                 return read(file);
@@ -128,7 +128,7 @@ public final class SnapshotStore implements StateMachineStorage {
     }
 
     /** Reads a snapshot file and verifies its position and hashes. */
-    static LocatedState read(Path file) throws IOException {
+    static StateAtLogPosition read(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             return read(in, positionOf(file), RegistryState.empty());
         }
@@ -139,14 +139,14 @@ public final class SnapshotStore implements StateMachineStorage {
      * {@code known}: to save memory, {@link SnapshotCodec} reuses the equal objects of that state instead of creating
      * them again.
      */
-    static LocatedState read(InputStream in, TermIndex position, RegistryState known) throws IOException {
+    static StateAtLogPosition read(InputStream in, TermIndex position, RegistryState known) throws IOException {
         SnapshotCodec.Snapshot snapshot = SnapshotCodec.read(in, known);
         if (snapshot.header().getTerm() != position.getTerm()
                 || snapshot.header().getIndex() != position.getIndex()) {
             throw new IOException("its header contains " + snapshot.header().getTerm() + "_"
                     + snapshot.header().getIndex());
         }
-        return new LocatedState(snapshot.state(), position.getTerm(), position.getIndex());
+        return new StateAtLogPosition(snapshot.state(), position.getTerm(), position.getIndex());
     }
 
     /** The file to which a snapshot of this position is written before it is published. */
@@ -222,8 +222,8 @@ public final class SnapshotStore implements StateMachineStorage {
     }
 
     /** Ends an installation and reads the installed snapshot. */
-    public synchronized LocatedState endInstall() throws IOException {
-        LocatedState applied = load();
+    public synchronized StateAtLogPosition endInstall() throws IOException {
+        StateAtLogPosition applied = load();
         if (applied == null) {
             throw new StorageException(
                     StorageException.Kind.UNUSABLE,
@@ -319,7 +319,7 @@ public final class SnapshotStore implements StateMachineStorage {
     }
 
     /** The position of the last log entry that the state contains. */
-    public static TermIndex lastEntryOf(LocatedState located) {
+    public static TermIndex lastEntryOf(StateAtLogPosition located) {
         return TermIndex.valueOf(located.term(), located.index());
     }
 }

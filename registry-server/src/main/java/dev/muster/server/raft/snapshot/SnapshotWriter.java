@@ -5,9 +5,9 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.muster.core.snapshot.SnapshotCodec;
 import dev.muster.server.metrics.RaftMetrics;
 import dev.muster.server.raft.background.BackgroundTasks;
-import dev.muster.server.replica.LocatedState;
 import dev.muster.server.replica.Replica.SnapshotTaken;
 import dev.muster.server.replica.ReplicaException;
+import dev.muster.server.replica.StateAtLogPosition;
 import dev.muster.v1.Reason;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SnapshotWriter implements AutoCloseable {
     private final String groupId;
-    private final Supplier<LocatedState> located;
+    private final Supplier<StateAtLogPosition> located;
     private final SnapshotStore store;
     private final Purge purge;
     private final long bytesPerSecond;
@@ -57,7 +57,7 @@ public final class SnapshotWriter implements AutoCloseable {
 
     public SnapshotWriter(
             String groupId,
-            Supplier<LocatedState> located,
+            Supplier<StateAtLogPosition> located,
             SnapshotStore store,
             Purge purge,
             long bytesPerSecond,
@@ -96,7 +96,7 @@ public final class SnapshotWriter implements AutoCloseable {
     }
 
     private SnapshotTaken writeNow(SnapshotThrottle limit) {
-        LocatedState captured = located.get();
+        StateAtLogPosition captured = located.get();
         TermIndex position = SnapshotStore.lastEntryOf(captured);
         Path draft = store.draft(position);
         try {
@@ -122,7 +122,7 @@ public final class SnapshotWriter implements AutoCloseable {
         }
     }
 
-    private long writeDraft(LocatedState captured, Path draft, SnapshotThrottle limit) throws IOException {
+    private long writeDraft(StateAtLogPosition captured, Path draft, SnapshotThrottle limit) throws IOException {
         Files.deleteIfExists(draft);
         try (FileChannel channel = FileChannel.open(draft, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             OutputStream out = limit.applyTo(new PeriodicSyncOutputStream(channel));

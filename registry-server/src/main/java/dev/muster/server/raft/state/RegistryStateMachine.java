@@ -5,7 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.muster.core.Limits;
 import dev.muster.core.RegistryState;
 import dev.muster.core.apply.EntryOutcome;
-import dev.muster.core.apply.UnknownLevelException;
+import dev.muster.core.apply.UnsupportedFeatureLevelException;
 import dev.muster.core.event.EventRecord;
 import dev.muster.core.log.EntryCodec;
 import dev.muster.core.log.MalformedEntryException;
@@ -15,8 +15,8 @@ import dev.muster.server.raft.log.DamagedEntryPolicy;
 import dev.muster.server.raft.snapshot.SnapshotStore;
 import dev.muster.server.replica.AppliedEntry;
 import dev.muster.server.replica.DefectLog;
-import dev.muster.server.replica.LocatedState;
 import dev.muster.server.replica.ReplicaException;
+import dev.muster.server.replica.StateAtLogPosition;
 import dev.muster.server.replica.StateHashAt;
 import dev.muster.server.task.Fatal;
 import dev.muster.v1.Reason;
@@ -105,14 +105,14 @@ public final class RegistryStateMachine extends BaseStateMachine {
     private final RaftMetrics metrics;
     private final AtomicLong appliedBytes = new AtomicLong();
     private final StateHashHistory hashHistory = new StateHashHistory();
-    private volatile LocatedState located;
+    private volatile StateAtLogPosition located;
 
     /** Creates a state machine that starts with the state of the newest snapshot on disk, if there is one. */
     public RegistryStateMachine(
             String clusterId,
             String groupId,
             SnapshotStore snapshots,
-            Optional<LocatedState> stored,
+            Optional<StateAtLogPosition> stored,
             DamagedEntryPolicy damagedCopies,
             Fatal fatal,
             RaftMetrics metrics,
@@ -127,12 +127,12 @@ public final class RegistryStateMachine extends BaseStateMachine {
         this.listener = listener;
     }
 
-    private static LocatedState located(RegistryState state, TermIndex position) {
-        return new LocatedState(state, position.getTerm(), position.getIndex());
+    private static StateAtLogPosition located(RegistryState state, TermIndex position) {
+        return new StateAtLogPosition(state, position.getTerm(), position.getIndex());
     }
 
     /** The newest state and its position in the log. */
-    public LocatedState located() {
+    public StateAtLogPosition located() {
         return located;
     }
 
@@ -144,7 +144,7 @@ public final class RegistryStateMachine extends BaseStateMachine {
     /** The recorded state hashes and the hash of the current state, by ascending log index. */
     public List<StateHashAt> stateHashes() {
         List<StateHashAt> hashes = new ArrayList<>(hashHistory.hashes());
-        LocatedState now = located;
+        StateAtLogPosition now = located;
         if (now.index() > 0
                 && (hashes.isEmpty() || hashes.get(hashes.size() - 1).index() < now.index())) {
             hashes.add(new StateHashAt(now.index(), now.state().contentHash()));
@@ -184,7 +184,7 @@ public final class RegistryStateMachine extends BaseStateMachine {
         listener.onStateApplied(located.state());
     }
 
-    private void restore(LocatedState restored) {
+    private void restore(StateAtLogPosition restored) {
         hashHistory.clear();
         located = restored;
         setLastAppliedTermIndex(SnapshotStore.lastEntryOf(restored));
@@ -248,7 +248,7 @@ public final class RegistryStateMachine extends BaseStateMachine {
         } catch (MalformedEntryException | IOException e) {
             damagedCopies.onUnreadable(entry, String.valueOf(e.getMessage()), () -> skip(position, batch));
             return;
-        } catch (UnknownLevelException e) {
+        } catch (UnsupportedFeatureLevelException e) {
             String message = "the cluster has reached feature level " + e.level() + ", this version knows "
                     + Limits.FEATURE_LEVEL + ": install the version that the other nodes run";
             fatal.end(Fatal.Cause.FEATURE_LEVEL, message, e);

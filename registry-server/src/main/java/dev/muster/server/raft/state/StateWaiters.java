@@ -2,8 +2,8 @@
 package dev.muster.server.raft.state;
 
 import dev.muster.core.RegistryState;
-import dev.muster.server.replica.LocatedState;
 import dev.muster.server.replica.ProgressWaiters;
+import dev.muster.server.replica.StateAtLogPosition;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -13,7 +13,7 @@ public final class StateWaiters {
     private final ProgressWaiters revisions;
     private final ProgressWaiters indexes;
 
-    public StateWaiters(String clusterId, Supplier<LocatedState> applied) {
+    public StateWaiters(String clusterId, Supplier<StateAtLogPosition> applied) {
         this.clusterId = clusterId;
         this.revisions = new ProgressWaiters(() -> ownRevision(applied.get().state()));
         this.indexes = new ProgressWaiters(() -> applied.get().index());

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * elect another one, which fails in the same way, and no write succeeds. Two observations indicate such an overload:
  * frequent elections, or frequent pauses of this process. The timeouts then become four times as long, repeatedly, up
  * to {@link #LONGEST}. They are halved every 30 s while the leader is heard often enough for the shorter ones.
- * {@link Congestion} lengthens them, too, but only while it lasts.
+ * {@link CongestionDetector} lengthens them, too, but only while it lasts.
  *
  * <p>The thresholds for elections and pauses are higher than the numbers that failing nodes, restarts and faulty
  * networks cause. Thread-safe.
@@ -41,7 +41,7 @@ public final class ElectionTimeouts {
     private final Duration configuredMax;
     private final LongSupplier nanos;
     private final int maxFactor;
-    private final Congestion congestion;
+    private final CongestionDetector congestion;
 
     @GuardedBy("this")
     private final Frequency elections = new Frequency(10, Duration.ofSeconds(30));
@@ -67,7 +67,7 @@ public final class ElectionTimeouts {
         this.configuredMin = min;
         this.configuredMax = max;
         this.nanos = nanos;
-        this.congestion = new Congestion(min, nanos);
+        this.congestion = new CongestionDetector(min, nanos);
         this.maxFactor = (int) Math.max(1, Long.highestOneBit(LONGEST.toMillis() / max.toMillis()));
         this.calmSince = nanos.getAsLong();
     }
@@ -120,7 +120,7 @@ public final class ElectionTimeouts {
         return Math.max(factor, Math.min(maxFactor, congestion.factor()));
     }
 
-    public Congestion congestion() {
+    public CongestionDetector congestion() {
         return congestion;
     }
 

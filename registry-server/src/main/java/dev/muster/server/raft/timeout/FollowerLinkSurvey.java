@@ -10,7 +10,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Finds out during {@link Congestion} whether an election would help: each follower times a large ping to the other
+ * Finds out during {@link CongestionDetector} whether an election would help: each follower times a large ping to the other
  * followers. If a follower has fast links to a majority without the leader, it reports that to all members, as an offer
  * to replace the leader. Thread-safe.
  */

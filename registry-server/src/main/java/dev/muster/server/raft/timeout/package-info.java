@@ -5,7 +5,7 @@
  * <h2>Thin links</h2>
  *
  * <p>Heartbeats share the queue of a link with entries and with responses to clients. A full queue delays and drops
- * them, and TCP needs seconds to repeat one. {@code Congestion} takes two observations as evidence:
+ * them, and TCP needs seconds to repeat one. {@code CongestionDetector} takes two observations as evidence:
  *
  * <ul>
  *   <li>A follower keeps receiving bytes of a request, but has had no complete message for 300 ms.

@@ -7,7 +7,7 @@ import dev.muster.core.Rejection;
 import dev.muster.core.access.AccessControl;
 import dev.muster.core.apply.AccessGate;
 import dev.muster.internal.v1.Stamp;
-import dev.muster.server.backup.BackupFolders;
+import dev.muster.server.backup.BackupFolderCounter;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.tls.NodeTls;
 import dev.muster.server.tls.PeerCertificate;
@@ -120,7 +120,7 @@ public final class Caller {
      */
     public void checkPermission(AccessControl access, Message request) {
         String identity = identity();
-        if (!(isNode && (BackupFolders.areReadBy(request) || request instanceof ListProblemsRequest))) {
+        if (!(isNode && (BackupFolderCounter.areReadBy(request) || request instanceof ListProblemsRequest))) {
             try {
                 AccessGate.check(access, identity, request);
             } catch (Rejection denied) {

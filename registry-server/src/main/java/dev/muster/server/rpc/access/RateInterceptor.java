@@ -25,9 +25,9 @@ public final class RateInterceptor implements ServerInterceptor {
             LocksGrpc.getReleaseMethod().getFullMethodName(),
             SessionsGrpc.getOpenMethod().getFullMethodName());
 
-    private final RequestRates rates;
+    private final RequestRateLimiter rates;
 
-    public RateInterceptor(RequestRates rates) {
+    public RateInterceptor(RequestRateLimiter rates) {
         this.rates = rates;
     }
 

@@ -27,11 +27,16 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
     private final Freshness freshness;
     private final Writes writes;
     private final AccessDryRun dryRun;
-    private final ExpiryCalls expiry;
-    private final Unary unary;
+    private final ExpiringCredentialsHandler expiry;
+    private final UnaryCallCompleter unary;
 
     public AccessService(
-            Replica replica, Freshness freshness, Writes writes, AccessDryRun dryRun, ExpiryCalls expiry, Unary unary) {
+            Replica replica,
+            Freshness freshness,
+            Writes writes,
+            AccessDryRun dryRun,
+            ExpiringCredentialsHandler expiry,
+            UnaryCallCompleter unary) {
         this.expiry = expiry;
         this.replica = replica;
         this.freshness = freshness;

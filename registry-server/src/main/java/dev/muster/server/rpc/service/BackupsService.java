@@ -10,10 +10,10 @@ import dev.muster.server.backup.ChunkedOutput;
 import dev.muster.server.backup.EntryTail;
 import dev.muster.server.backup.FollowStream;
 import dev.muster.server.backup.SentBackups;
-import dev.muster.server.replica.LocatedState;
 import dev.muster.server.replica.PartitionStreamCloser;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaException;
+import dev.muster.server.replica.StateAtLogPosition;
 import dev.muster.server.rpc.access.Caller;
 import dev.muster.v1.BackupsGrpc;
 import dev.muster.v1.FollowBackupRequest;
@@ -83,7 +83,7 @@ public final class BackupsService extends BackupsGrpc.BackupsImplBase implements
         PacedSender<SaveBackupResponse> sender = sender(request, observer);
         try {
             Validation.read(request.getRead());
-            CompletableFuture<Void> admitted = reads.admitWithin(request.getRead(), Unary.timeLeft());
+            CompletableFuture<Void> admitted = reads.admitWithin(request.getRead(), UnaryCallCompleter.timeLeft());
             var unused = admitted.whenComplete((nothing, failure) -> {
                 if (failure == null) {
                     begin(sender, () -> save(sender));
@@ -148,7 +148,7 @@ public final class BackupsService extends BackupsGrpc.BackupsImplBase implements
     }
 
     private void save(PacedSender<SaveBackupResponse> sender) throws IOException {
-        LocatedState located = replica.located();
+        StateAtLogPosition located = replica.located();
         Header header = located.state().header(0);
         MemoryBudget.Share held = sender.holdState();
         try (held;

@@ -4,7 +4,7 @@ package dev.muster.server.rpc.service;
 import com.google.protobuf.Message;
 import dev.muster.core.Limits;
 import dev.muster.core.Rejection;
-import dev.muster.core.catalog.Registrations;
+import dev.muster.core.catalog.RegistrationEncoder;
 import dev.muster.core.hash.Fingerprint;
 import dev.muster.core.validation.Validation;
 import dev.muster.internal.v1.Command;
@@ -31,7 +31,7 @@ public record ClientWrite(Consumer<Validation> rule, Command.Builder command, Me
         Command.Builder command = Command.newBuilder();
         return switch (request.getCallCase()) {
             case REGISTER ->
-                register(rules -> rules.register(request.getRegister()), Registrations.of(request.getRegister()));
+                register(rules -> rules.register(request.getRegister()), RegistrationEncoder.of(request.getRegister()));
             case DEREGISTER -> write(request.getDeregister(), Validation::deregister, command::setDeregister);
             case UPDATE -> write(request.getUpdate(), Validation::update, command::setUpdate);
             case BATCH -> write(request.getBatch(), ClientWrite::checkBatch, command::setBatch);

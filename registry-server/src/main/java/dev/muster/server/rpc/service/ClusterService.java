@@ -52,13 +52,13 @@ import java.util.function.Supplier;
 /** Reports the state of the node and the cluster, and changes the cluster. Thread-safe. */
 public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     private final NodeInfo info;
-    private final Backend backend;
+    private final ServiceDependencies backend;
     private final Replica replica;
     private final NodeHealth health;
     private final Supplier<Instant> certificateExpiry;
     private final SentBackups sent;
-    private final QuotaCalls quota;
-    private final Unary unary;
+    private final QuotaRequestHandler quota;
+    private final UnaryCallCompleter unary;
     private final LongSupplier nanos;
     private final long startedAt;
 
@@ -68,10 +68,10 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
      */
     public ClusterService(
             LocalNode node,
-            Backend backend,
+            ServiceDependencies backend,
             Supplier<Instant> certificateExpiry,
             SentBackups sent,
-            Unary unary,
+            UnaryCallCompleter unary,
             LongSupplier nanos) {
         this.info = node.info();
         this.certificateExpiry = certificateExpiry;
@@ -79,7 +79,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
         this.backend = backend;
         this.replica = backend.replica();
         this.health = node.health();
-        this.quota = new QuotaCalls(replica, health);
+        this.quota = new QuotaRequestHandler(replica, health);
         this.unary = unary;
         this.nanos = nanos;
         this.startedAt = nanos.getAsLong();

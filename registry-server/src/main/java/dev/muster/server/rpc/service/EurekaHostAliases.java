@@ -3,7 +3,7 @@ package dev.muster.server.rpc.service;
 
 import com.google.common.net.InetAddresses;
 import dev.muster.core.catalog.InstanceRecord;
-import dev.muster.core.maintenance.Coverage;
+import dev.muster.core.maintenance.CoverageRules;
 import dev.muster.core.name.HostNames;
 import dev.muster.reserved.ReservedNames;
 import java.nio.charset.StandardCharsets;
@@ -36,7 +36,7 @@ final class EurekaHostAliases {
         if (known.isEmpty()
                 || others.size() == MAX_NAMES
                 || !instance.mentions(EUREKA)
-                || Coverage.isExempt(instance)) {
+                || CoverageRules.isExempt(instance)) {
             return;
         }
         Matcher sent = ADDRESS.matcher(instance.toInstance().getMetadataOrDefault(ReservedNames.EUREKA, ""));

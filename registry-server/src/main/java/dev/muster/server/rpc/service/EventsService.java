@@ -27,9 +27,10 @@ public final class EventsService extends EventsGrpc.EventsImplBase {
     private final EventHistory history;
     private final Reads reads;
     private final PartitionStreamCloser streamCloser;
-    private final Unary unary;
+    private final UnaryCallCompleter unary;
 
-    public EventsService(EventHistory history, Reads reads, PartitionStreamCloser streamCloser, Unary unary) {
+    public EventsService(
+            EventHistory history, Reads reads, PartitionStreamCloser streamCloser, UnaryCallCompleter unary) {
         this.history = history;
         this.reads = reads;
         this.streamCloser = streamCloser;

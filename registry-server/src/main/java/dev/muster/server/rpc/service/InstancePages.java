@@ -3,7 +3,7 @@ package dev.muster.server.rpc.service;
 
 import com.google.common.collect.Lists;
 import dev.muster.core.Limits;
-import dev.muster.core.Locks;
+import dev.muster.core.LockInstanceNames;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceRecord;
@@ -27,7 +27,7 @@ final class InstancePages {
     static final int MAX_EXAMINED = 10_000;
 
     private final ListInstancesRequest request;
-    private final Selection selection;
+    private final InstanceSelectorFilter selection;
     private final int size;
     private final ListInstancesResponse.Builder page;
     private InstanceName last;
@@ -39,7 +39,7 @@ final class InstancePages {
         this.size = request.getPageSize() == 0 ? Limits.DEFAULT_PAGE_SIZE : request.getPageSize();
         this.page = ListInstancesResponse.newBuilder().setHeader(header);
         this.last = start(request);
-        this.selection = new Selection(request.getSelector());
+        this.selection = new InstanceSelectorFilter(request.getSelector());
         if (!request.getSelector().isEmpty()) {
             page.setSelector(request.getSelector());
         }
@@ -70,7 +70,7 @@ final class InstancePages {
             if (isFull || !isWanted) {
                 break;
             }
-            boolean isListed = !request.getNamespace().isEmpty() || !Locks.isLock(service);
+            boolean isListed = !request.getNamespace().isEmpty() || !LockInstanceNames.isLock(service);
             isFull = isListed && visibility.includes(service) && !add(service, "");
         }
         return isFull

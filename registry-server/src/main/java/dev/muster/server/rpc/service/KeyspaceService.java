@@ -31,14 +31,14 @@ import java.util.function.LongSupplier;
 public final class KeyspaceService extends KeyspacesGrpc.KeyspacesImplBase {
     private final Reads reads;
     private final Writes writes;
-    private final Unary unary;
+    private final UnaryCallCompleter unary;
     private final LongSupplier clock;
 
     /**
      * Creates the service. The ceiling of a keyspace with a rate, the limit for its numbers that rises with time, is
      * computed for the wall clock {@code clock}, because the replicated clock of an idle registry does not advance.
      */
-    public KeyspaceService(Reads reads, Writes writes, Unary unary, LongSupplier clock) {
+    public KeyspaceService(Reads reads, Writes writes, UnaryCallCompleter unary, LongSupplier clock) {
         this.reads = reads;
         this.writes = writes;
         this.unary = unary;

@@ -27,9 +27,9 @@ public final class LeaseService extends LeasesGrpc.LeasesImplBase {
     private final Replica replica;
     private final KeepAlives keepAlives;
     private final Writes writes;
-    private final Unary unary;
+    private final UnaryCallCompleter unary;
 
-    public LeaseService(Replica replica, KeepAlives keepAlives, Writes writes, Unary unary) {
+    public LeaseService(Replica replica, KeepAlives keepAlives, Writes writes, UnaryCallCompleter unary) {
         this.replica = replica;
         this.keepAlives = keepAlives;
         this.writes = writes;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc.service;
 
-import dev.muster.core.Locks;
+import dev.muster.core.LockInstanceNames;
 import dev.muster.core.hash.Fingerprint;
 import dev.muster.core.validation.Validation;
 import dev.muster.internal.v1.Stamp;
@@ -57,17 +57,17 @@ public final class LockService extends LocksGrpc.LocksImplBase {
 
     @Override
     public void list(ListLocksRequest request, StreamObserver<ListLocksResponse> observer) {
-        Unary.untilCancelled(observer, () -> {
+        UnaryCallCompleter.untilCancelled(observer, () -> {
             WriteRules.check(replica, rules -> rules.locks().list(request));
             Visibility visibility =
                     new Visibility(replica.state().access(), Caller.current().identity());
-            return locks.list(request, name -> visibility.includes(Locks.NAMESPACE, name));
+            return locks.list(request, name -> visibility.includes(LockInstanceNames.NAMESPACE, name));
         });
     }
 
     private <R> void serve(
             StreamObserver<R> observer, Consumer<Validation> rule, Function<Stamp, CompletableFuture<R>> call) {
-        Unary.untilCancelled(observer, () -> {
+        UnaryCallCompleter.untilCancelled(observer, () -> {
             WriteRules.check(replica, rule);
             return call.apply(Caller.current().stamp());
         });

@@ -5,7 +5,7 @@ import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.name.ServiceName;
-import dev.muster.response.Elements;
+import dev.muster.response.ListElements;
 import dev.muster.response.ListMessage;
 import dev.muster.v1.Header;
 import dev.muster.v1.LookupRequest;
@@ -19,7 +19,8 @@ final class Lookups {
 
     static ListMessage answer(RegistryState state, LookupRequest request, Header header) {
         ServiceEntry service = state.catalog().service(ServiceName.of(request.getNamespace(), request.getService()));
-        List<InstanceRecord> asked = new Selection(request.getSelector()).of(asked(service, request.getId()));
+        List<InstanceRecord> asked =
+                new InstanceSelectorFilter(request.getSelector()).of(asked(service, request.getId()));
         List<InstanceRecord> shown = request.getAll() || service == null || service.serving() == service.size()
                 ? asked
                 : asked.stream().filter(InstanceRecord::serving).toList();
@@ -34,7 +35,7 @@ final class Lookups {
         return new ListMessage(
                 head.build(),
                 LookupResponse.INSTANCES_FIELD_NUMBER,
-                request.hasAt() ? Elements.ofPast(shown) : Elements.of(shown));
+                request.hasAt() ? ListElements.ofPast(shown) : ListElements.of(shown));
     }
 
     /** Returns the instances that the request names, whatever their status is. */

@@ -12,9 +12,9 @@ import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.catalog.Tombstone;
 import dev.muster.core.event.EventRecord;
 import dev.muster.core.event.EventRing;
-import dev.muster.core.maintenance.Headroom;
 import dev.muster.core.maintenance.MaintenanceCoverage;
 import dev.muster.core.maintenance.Maintenances;
+import dev.muster.core.maintenance.MinimumServingCheck;
 import dev.muster.core.maintenance.Scope;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
@@ -34,7 +34,7 @@ final class MaintenancePreview {
 
     private final PreviewMaintenanceResponse.Builder preview = PreviewMaintenanceResponse.newBuilder();
     private final MaintenanceCoverage extent;
-    private final Headroom headroom;
+    private final MinimumServingCheck headroom;
     private final EurekaHostAliases names;
     private final long restartsAfter;
     private final Supplier<Multiset<ServiceName>> removedHere;
@@ -45,7 +45,7 @@ final class MaintenancePreview {
                         Scope.of(request.getScope()),
                         request.getAliasesList(),
                         state.featureLevel() >= Maintenances.GUARDS_FEATURE_LEVEL);
-        headroom = new Headroom(state.leases(), state.maintenance(), extent, Math.max(1, request.getKeep()));
+        headroom = new MinimumServingCheck(state.leases(), state.maintenance(), extent, Math.max(1, request.getKeep()));
         names = new EurekaHostAliases(extent.hosts());
         // Tombstones after this revision count as instances that may be restarting. While any maintenance is running,
         // all tombstones count: a tombstone names no host, so each one may belong to that maintenance.

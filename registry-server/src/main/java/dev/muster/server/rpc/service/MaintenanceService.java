@@ -32,12 +32,12 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     private final Replica replica;
     private final Reads reads;
     private final Writes writes;
-    private final Unary unary;
+    private final UnaryCallCompleter unary;
     private final Executor slow;
     private final SearchQueue searches = new SearchQueue(1);
 
     /** {@code slow} runs the reads, which can examine all instances. */
-    public MaintenanceService(Replica replica, Reads reads, Writes writes, Unary unary, Executor slow) {
+    public MaintenanceService(Replica replica, Reads reads, Writes writes, UnaryCallCompleter unary, Executor slow) {
         this.replica = replica;
         this.reads = reads;
         this.writes = writes;

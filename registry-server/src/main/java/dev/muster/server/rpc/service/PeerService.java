@@ -26,11 +26,11 @@ import org.jspecify.annotations.Nullable;
 /** Answers requests of other nodes. Raft messages use another port. Thread-safe. */
 public final class PeerService extends PeersGrpc.PeersImplBase {
     private final PeerDirectory peers;
-    private final @Nullable Backend backend;
-    private final Unary unary;
+    private final @Nullable ServiceDependencies backend;
+    private final UnaryCallCompleter unary;
 
     /** {@code backend} is null while the node has no replica. */
-    public PeerService(PeerDirectory peers, @Nullable Backend backend, Unary unary) {
+    public PeerService(PeerDirectory peers, @Nullable ServiceDependencies backend, UnaryCallCompleter unary) {
         this.peers = peers;
         this.backend = backend;
         this.unary = unary;
@@ -43,7 +43,7 @@ public final class PeerService extends PeersGrpc.PeersImplBase {
 
     @Override
     public void join(JoinRequest request, StreamObserver<JoinResponse> observer) {
-        Backend known = backend;
+        ServiceDependencies known = backend;
         unary.read(
                 observer,
                 () -> known == null
@@ -51,7 +51,7 @@ public final class PeerService extends PeersGrpc.PeersImplBase {
                         : join(known, request).thenApply(nothing -> JoinResponse.getDefaultInstance()));
     }
 
-    private static CompletableFuture<Void> join(Backend backend, JoinRequest request) {
+    private static CompletableFuture<Void> join(ServiceDependencies backend, JoinRequest request) {
         String clusterId = backend.replica().state().clusterId();
         if (!request.getClusterId().equals(clusterId)) {
             throw ReplicaException.of(
@@ -77,7 +77,7 @@ public final class PeerService extends PeersGrpc.PeersImplBase {
     @Override
     public void reportWatchedLocks(
             ReportWatchedLocksRequest request, StreamObserver<ReportWatchedLocksResponse> observer) {
-        Backend known = backend;
+        ServiceDependencies known = backend;
         unary.read(observer, () -> {
             if (known == null) {
                 return starting();
@@ -89,7 +89,7 @@ public final class PeerService extends PeersGrpc.PeersImplBase {
 
     @Override
     public void reportDisconnect(ReportDisconnectRequest request, StreamObserver<ReportDisconnectResponse> observer) {
-        Backend known = backend;
+        ServiceDependencies known = backend;
         unary.read(observer, () -> {
             if (known == null) {
                 return starting();
@@ -106,7 +106,7 @@ public final class PeerService extends PeersGrpc.PeersImplBase {
 
     @Override
     public void fetchEvents(FetchEventsRequest request, StreamObserver<FetchEventsResponse> observer) {
-        Backend known = backend;
+        ServiceDependencies known = backend;
         unary.read(observer, () -> known == null ? starting() : known.events().fetch(request));
     }
 }

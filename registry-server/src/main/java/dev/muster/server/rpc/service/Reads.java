@@ -84,7 +84,7 @@ public final class Reads {
             throw Rejection.invalid(
                     "limit", Integer.toUnsignedLong(request.getLimit()), "none; only explanations have a limit");
         }
-        if (!Selection.parse(request.getSelector()).selectsAll()
+        if (!InstanceSelectorFilter.parse(request.getSelector()).selectsAll()
                 && !request.getId().isEmpty()) {
             throw Rejection.invalid("selector", request.getSelector(), "none together with an id");
         }
@@ -94,7 +94,7 @@ public final class Reads {
     public void check(ListServicesRequest request) {
         replica.rules().listServices(request);
         ServicePages.start(request);
-        Selection.parse(request.getSelector());
+        InstanceSelectorFilter.parse(request.getSelector());
     }
 
     CompletableFuture<Payload> lookup(LookupRequest request, Caller caller) {
@@ -137,7 +137,7 @@ public final class Reads {
     CompletableFuture<ListInstancesResponse> instances(ListInstancesRequest request, Caller caller) {
         Validation.listInstances(request);
         InstancePages.start(request);
-        Selection.parse(request.getSelector());
+        InstanceSelectorFilter.parse(request.getSelector());
         return admit(request.getRead()).thenApply(nothing -> {
             long age = age(request.getRead());
             RegistryState state = replica.state();
@@ -184,7 +184,7 @@ public final class Reads {
             case UNRECOGNIZED ->
                 throw Rejection.invalid("read.consistency", read.getConsistencyValue(), "a known consistency");
         };
-        Duration timeout = Unary.timeLeft();
+        Duration timeout = UnaryCallCompleter.timeLeft();
         Context call = Context.current();
         long revision = read.getMinRevision();
         return revision == 0 || replica.state().revision() >= revision

@@ -36,11 +36,11 @@ import java.util.stream.Stream;
 public final class RegistryService implements RegistryGrpc.AsyncService, BindableService {
     private final Reads reads;
     private final Writes writes;
-    private final Unary unary;
-    private final Unary explanations;
+    private final UnaryCallCompleter unary;
+    private final UnaryCallCompleter explanations;
 
     /** {@code explanations} completes the calls of Explain, whose answers take long to encode. */
-    public RegistryService(Reads reads, Writes writes, Unary unary, Unary explanations) {
+    public RegistryService(Reads reads, Writes writes, UnaryCallCompleter unary, UnaryCallCompleter explanations) {
         this.explanations = explanations;
         this.reads = reads;
         this.writes = writes;
@@ -71,7 +71,7 @@ public final class RegistryService implements RegistryGrpc.AsyncService, Bindabl
 
     private static ServerMethodDefinition<LookupRequest, Payload> list(
             MethodDescriptor<LookupRequest, ?> method,
-            Unary calls,
+            UnaryCallCompleter calls,
             BiFunction<LookupRequest, Caller, CompletableFuture<Payload>> answer) {
         return ServerMethodDefinition.create(
                 method.toBuilder(method.getRequestMarshaller(), new PayloadMarshaller())

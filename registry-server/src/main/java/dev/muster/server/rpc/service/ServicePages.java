@@ -4,7 +4,7 @@ package dev.muster.server.rpc.service;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
 import dev.muster.core.Limits;
-import dev.muster.core.Locks;
+import dev.muster.core.LockInstanceNames;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceRecord;
@@ -66,7 +66,7 @@ public final class ServicePages {
      */
     private static ListServicesResponse selected(
             RegistryState state, Iterable<ServiceEntry> services, int size, ListServicesResponse.Builder page) {
-        Selection selection = new Selection(page.getSelector());
+        InstanceSelectorFilter selection = new InstanceSelectorFilter(page.getSelector());
         int examined = 0;
         for (Iterator<ServiceEntry> rest = services.iterator(); rest.hasNext(); ) {
             ServiceEntry service = rest.next();
@@ -107,7 +107,8 @@ public final class ServicePages {
         return (request.getContains().isEmpty()
                         || service.name().toString().contains(ServiceName.lowerCase(request.getContains())))
                 && (!request.getImpaired() || isImpaired(state, service))
-                && !((request.getWithoutLocks() || request.getNamespace().isEmpty()) && Locks.isLock(service));
+                && !((request.getWithoutLocks() || request.getNamespace().isEmpty())
+                        && LockInstanceNames.isLock(service));
     }
 
     private static boolean isImpaired(RegistryState state, ServiceEntry service) {

@@ -42,7 +42,7 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink {
     private static final Duration FRESHNESS_TIMEOUT = Duration.ofMillis(200);
 
     private final NodeInfo node;
-    private final Backend backend;
+    private final ServiceDependencies backend;
     private final Timeouts timeouts;
     private final Caller caller;
     private final DenialLog denials;
@@ -62,7 +62,7 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink {
 
     WatchCall(
             NodeInfo node,
-            Backend backend,
+            ServiceDependencies backend,
             PartitionStreamCloser streamCloser,
             Timeouts timeouts,
             Caller caller,

@@ -18,14 +18,18 @@ import io.grpc.stub.StreamObserver;
 /** Serves watch streams on any node. Thread-safe. */
 public final class WatchService implements BindableService {
     private final NodeInfo node;
-    private final Backend backend;
+    private final ServiceDependencies backend;
     private final PartitionStreamCloser streamCloser;
     private final Timeouts timeouts;
     private final DenialLog denials;
     private final OpenCalls<WatchCall> calls = new OpenCalls<>();
 
     public WatchService(
-            NodeInfo node, Backend backend, PartitionStreamCloser streamCloser, Timeouts timeouts, DenialLog denials) {
+            NodeInfo node,
+            ServiceDependencies backend,
+            PartitionStreamCloser streamCloser,
+            Timeouts timeouts,
+            DenialLog denials) {
         this.node = node;
         this.backend = backend;
         this.streamCloser = streamCloser;

@@ -21,9 +21,9 @@ import java.util.function.Function;
  */
 public final class Writes {
     private final Replica replica;
-    private final Unary unary;
+    private final UnaryCallCompleter unary;
 
-    public Writes(Replica replica, Unary unary) {
+    public Writes(Replica replica, UnaryCallCompleter unary) {
         this.replica = replica;
         this.unary = unary;
     }

@@ -21,7 +21,7 @@ import dev.muster.server.replica.Statuses;
 import dev.muster.server.rpc.access.AccessDryRun;
 import dev.muster.server.rpc.access.Caller;
 import dev.muster.server.rpc.service.LeaseService;
-import dev.muster.server.rpc.service.Unary;
+import dev.muster.server.rpc.service.UnaryCallCompleter;
 import dev.muster.server.rpc.service.WriteRules;
 import dev.muster.server.rpc.session.SessionOpening.Opened;
 import dev.muster.server.rpc.session.SessionService.Dependencies;
@@ -287,7 +287,9 @@ public final class SessionHandler implements StreamObserver<ByteString> {
         subscribe(first.getHello().getSession());
         var unused = dependencies
                 .platform()
-                .withTimeout(new SessionOpening(dependencies, caller).open(first.getHello()), Unary.DEFAULT_DEADLINE)
+                .withTimeout(
+                        new SessionOpening(dependencies, caller).open(first.getHello()),
+                        UnaryCallCompleter.DEFAULT_DEADLINE)
                 .whenCompleteAsync(
                         (opened, failure) -> onOpened(first, opened, failure),
                         dependencies.platform().executor());

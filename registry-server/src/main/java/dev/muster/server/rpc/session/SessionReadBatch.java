@@ -10,7 +10,7 @@ import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.Statuses;
 import dev.muster.server.rpc.access.Caller;
 import dev.muster.server.rpc.service.Reads;
-import dev.muster.server.rpc.service.Unary;
+import dev.muster.server.rpc.service.UnaryCallCompleter;
 import dev.muster.server.rpc.session.SessionService.Dependencies;
 import dev.muster.v1.ReadOptions;
 import dev.muster.v1.Reason;
@@ -122,7 +122,7 @@ final class SessionReadBatch {
 
     private CompletableFuture<Void> admit(ReadOptions options) {
         try {
-            return reads.admitWithin(options, Unary.DEFAULT_DEADLINE);
+            return reads.admitWithin(options, UnaryCallCompleter.DEFAULT_DEADLINE);
         } catch (RuntimeException refusal) {
             return CompletableFuture.failedFuture(refusal);
         }

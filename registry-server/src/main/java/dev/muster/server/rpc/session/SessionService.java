@@ -13,7 +13,7 @@ import dev.muster.server.replica.ReplicaListener;
 import dev.muster.server.rpc.access.AccessDryRun;
 import dev.muster.server.rpc.access.Caller;
 import dev.muster.server.rpc.access.DenialLog;
-import dev.muster.server.rpc.access.RequestRates;
+import dev.muster.server.rpc.access.RequestRateLimiter;
 import dev.muster.server.rpc.service.EncodedMarshaller;
 import dev.muster.server.rpc.service.NodeInfo;
 import dev.muster.server.rpc.service.OpenCalls;
@@ -52,7 +52,7 @@ public final class SessionService implements BindableService, ReplicaListener, A
             Platform platform,
             DenialLog denials,
             AccessDryRun dryRun,
-            RequestRates rates) {}
+            RequestRateLimiter rates) {}
 
     /**
      * The grace period before a stalled stream of an ended session is abandoned. A client that closes its session may

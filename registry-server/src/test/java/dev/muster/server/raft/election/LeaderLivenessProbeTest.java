@@ -34,7 +34,7 @@ final class LeaderLivenessProbeTest {
     private final CompletableFuture<Void> comparingLogs = new CompletableFuture<>();
 
     private boolean hasBacklog;
-    private SilentLeader silence = SilentLeaderTest.withoutSilence();
+    private SilentLeaderDetector silence = SilentLeaderDetectorTest.withoutSilence();
     private ServerSocket leader;
     private LeaderLivenessProbe probe;
 
@@ -75,7 +75,7 @@ final class LeaderLivenessProbeTest {
 
     @Test
     void aCongestedLeaderIsWatchedAlthoughNoConnectionGetsThrough() throws IOException {
-        silence = SilentLeaderTest.afterYield();
+        silence = SilentLeaderDetectorTest.afterYield();
         leader.close();
 
         follow("n1");

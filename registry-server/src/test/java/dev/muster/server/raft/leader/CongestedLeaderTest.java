@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.server.leadership.Evidence;
 import dev.muster.server.raft.replication.CommitProgress;
-import dev.muster.server.raft.timeout.Congestion;
+import dev.muster.server.raft.timeout.CongestionDetector;
 import dev.muster.server.raft.timeout.FollowerLinkSurvey;
 import dev.muster.server.replica.Peer;
 import java.time.Duration;
@@ -20,7 +20,7 @@ final class CongestedLeaderTest {
     private long nanos;
     private boolean thirdAnswers = true;
     private boolean isOffered = true;
-    private final Congestion congestion = new Congestion(LIMIT.dividedBy(2), () -> nanos);
+    private final CongestionDetector congestion = new CongestionDetector(LIMIT.dividedBy(2), () -> nanos);
     private final CongestedLeader leader = new CongestedLeader("n1", LIMIT, congestion, () -> nanos);
 
     @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.internal.v1.PeerView;
 import dev.muster.server.leadership.Evidence;
-import dev.muster.server.raft.log.OpenWrites;
+import dev.muster.server.raft.log.PendingWriteState;
 import dev.muster.server.raft.replication.CommitProgress.Log;
 import dev.muster.server.raft.timeout.ElectionTimeouts;
 import dev.muster.server.raft.transport.PeerAddresses;
@@ -23,7 +23,7 @@ final class CommitProgressTest {
     private boolean thirdAnswers = true;
     private long matchIndex = 7;
     private Log log = new Log(7, 7, 8, 8);
-    private OpenWrites writes = OpenWrites.WAITING;
+    private PendingWriteState writes = PendingWriteState.WAITING;
     private final CommitProgress progress = new CommitProgress(
             "n1", new ElectionTimeouts(Duration.ofMillis(500), Duration.ofSeconds(1), () -> nanos), () -> nanos);
 
@@ -62,13 +62,13 @@ final class CommitProgressTest {
         idle(N2, "n1", "n3");
         idle(N3, "n1", "n2");
 
-        assertEvidenceAfterPatience(new Log(7, 7, 7, 7), OpenWrites.REFUSED, "the log of n1 refuses them");
-        assertEvidenceAfterPatience(new Log(8, 8, 8, 8), OpenWrites.WAITING, "does not complete them");
-        assertEvidenceAfterPatience(new Log(9, 9, 10, 10), OpenWrites.WAITING, "does not complete them");
-        assertEvidenceAfterPatience(new Log(10, 11, 11, 11), OpenWrites.WAITING, "does not complete them");
+        assertEvidenceAfterPatience(new Log(7, 7, 7, 7), PendingWriteState.REFUSED, "the log of n1 refuses them");
+        assertEvidenceAfterPatience(new Log(8, 8, 8, 8), PendingWriteState.WAITING, "does not complete them");
+        assertEvidenceAfterPatience(new Log(9, 9, 10, 10), PendingWriteState.WAITING, "does not complete them");
+        assertEvidenceAfterPatience(new Log(10, 11, 11, 11), PendingWriteState.WAITING, "does not complete them");
     }
 
-    private void assertEvidenceAfterPatience(Log stuck, OpenWrites open, String cause) {
+    private void assertEvidenceAfterPatience(Log stuck, PendingWriteState open, String cause) {
         log = stuck;
         writes = open;
         assertThat(evidenceAfter(CommitProgress.PATIENCE)).isEmpty();
@@ -86,7 +86,7 @@ final class CommitProgressTest {
         AppendStallDetector second = idle(N2, "n1");
         idle(N3, "n1");
         log = new Log(7, 7, 7, 7);
-        writes = OpenWrites.REFUSED;
+        writes = PendingWriteState.REFUSED;
         assertThat(evidenceAfter(60).orElseThrow().successors()).contains(List.of());
 
         // An idle sender checks its connection more often than a question is due.
@@ -101,7 +101,7 @@ final class CommitProgressTest {
     void idleLeaderHasNoFaultAndAsksNobody() {
         AppendStallDetector flow = idle(N2, "n1", "n3");
         log = new Log(7, 7, 7, 7);
-        writes = OpenWrites.NONE;
+        writes = PendingWriteState.NONE;
 
         assertThat(evidenceAfter(60)).isEmpty();
         assertThat(progress.stall()).isEqualTo(CommitStall.NONE);
@@ -122,7 +122,7 @@ final class CommitProgressTest {
         assertThat(evidenceAfter(60)).isEmpty();
 
         log = new Log(8, 8, 8, 8);
-        writes = OpenWrites.REFUSED;
+        writes = PendingWriteState.REFUSED;
         assertThat(evidenceAfter(60)).isPresent();
     }
 

@@ -13,7 +13,7 @@ import dev.muster.internal.v1.Genesis;
 import dev.muster.internal.v1.Stamp;
 import dev.muster.internal.v1.TermStarted;
 import dev.muster.server.raft.config.RaftGroupConfig;
-import dev.muster.server.replica.LocatedState;
+import dev.muster.server.replica.StateAtLogPosition;
 import dev.muster.server.storage.DataFolder;
 import dev.muster.server.storage.StorageException;
 import java.io.IOException;
@@ -65,7 +65,7 @@ final class RestoreBootstrapTest {
         RestoreBootstrap.installBackup(folder);
         RestoreBootstrap.installBackup(folder);
 
-        LocatedState first = new SnapshotStore(folder).load();
+        StateAtLogPosition first = new SnapshotStore(folder).load();
         assertThat(first).isNotNull();
         assertThat(SnapshotStore.lastEntryOf(first)).isEqualTo(RestoreBootstrap.POSITION);
         assertThat(first.state().contentHash()).isEqualTo(backedUp.contentHash());

@@ -87,7 +87,8 @@ public final class AgentBridge implements HttpBridge {
             case PASS -> written(writes.heartbeat(call.id(path), CheckStatus.PASSING));
             case WARN -> written(writes.heartbeat(call.id(path), CheckStatus.WARNING));
             case FAIL -> written(writes.heartbeat(call.id(path), CheckStatus.CRITICAL));
-            case UPDATE -> written(writes.heartbeat(call.id(path), PostedCheck.status(Fields.parse(request.body()))));
+            case UPDATE ->
+                written(writes.heartbeat(call.id(path), PostedCheck.status(ConsulJsonReader.parse(request.body()))));
             case SERVICES ->
                 read(request, agent, state -> AgentJson.services(agent.instances(state), options.datacenter()));
             case CHECKS -> read(request, agent, state -> AgentJson.checks(agent.instances(state), state));
@@ -101,7 +102,7 @@ public final class AgentBridge implements HttpBridge {
     }
 
     private CompletableFuture<?> register(BridgeRequest request, Agent agent, AgentWrites writes) {
-        Fields posted = Fields.parse(request.body());
+        ConsulJsonReader posted = ConsulJsonReader.parse(request.body());
         PostedService service = PostedService.of(
                 posted, agent.address(), request.parameter("ns").orElse(""));
         String name = service.instance().getKey().getService();

@@ -5,14 +5,14 @@ import com.google.common.collect.Lists;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import dev.muster.bridge.BridgeInstances;
 import dev.muster.bridge.ConsulTags;
-import dev.muster.bridge.Instances;
 import dev.muster.bridge.consul.CheckStatus;
 import dev.muster.bridge.consul.CheckTexts;
 import dev.muster.core.RegistryState;
 import dev.muster.reserved.ReservedNames;
 import dev.muster.response.Body;
-import dev.muster.response.Texts;
+import dev.muster.response.LazyTexts;
 import dev.muster.v1.Endpoint;
 import dev.muster.v1.Instance;
 import java.util.HashSet;
@@ -45,7 +45,7 @@ final class AgentJson {
 
     private static Body object(List<AgentInstance> instances, Function<AgentInstance, String> fields) {
         return Body.streamed(
-                Texts.list("{", Lists.transform(instances, fields::apply), ",", "}"),
+                LazyTexts.list("{", Lists.transform(instances, fields::apply), ",", "}"),
                 (long) HELD_BYTES * instances.size());
     }
 
@@ -55,7 +55,7 @@ final class AgentJson {
 
     static JsonObject service(AgentInstance registered, String datacenter) {
         Instance instance = registered.record().toInstance();
-        Endpoint endpoint = Instances.mainEndpoint(instance);
+        Endpoint endpoint = BridgeInstances.mainEndpoint(instance);
         JsonObject weights = new JsonObject();
         weights.addProperty("Passing", instance.getWeight());
         weights.addProperty("Warning", 1);
@@ -116,7 +116,7 @@ final class AgentJson {
     private static JsonObject check(AgentInstance registered, String id, String name, String type, CheckStatus status) {
         Instance instance = registered.record().toInstance();
         JsonObject check = new JsonObject();
-        check.addProperty("Node", Instances.mainEndpoint(instance).getHost());
+        check.addProperty("Node", BridgeInstances.mainEndpoint(instance).getHost());
         check.addProperty("CheckID", id);
         check.addProperty("Name", name);
         check.addProperty("Status", status.text());

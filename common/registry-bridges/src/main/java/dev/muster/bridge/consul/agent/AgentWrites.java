@@ -2,7 +2,7 @@
 package dev.muster.bridge.consul.agent;
 
 import dev.muster.bridge.BridgeCaller;
-import dev.muster.bridge.Instances;
+import dev.muster.bridge.BridgeInstances;
 import dev.muster.bridge.consul.CheckStatus;
 import dev.muster.bridge.consul.ConsulEntry;
 import dev.muster.core.RegistryState;
@@ -253,7 +253,7 @@ final class AgentWrites {
     private CompletableFuture<Void> update(AgentInstance instance, Status status, ConsulEntry entry) {
         return caller.call(
                         RegistryGrpc.getUpdateMethod(),
-                        Instances.update(instance.record(), status)
+                        BridgeInstances.update(instance.record(), status)
                                 .setMetadata(Metadata.newBuilder()
                                         .putAllEntries(
                                                 instance.record().toInstance().getMetadataMap())

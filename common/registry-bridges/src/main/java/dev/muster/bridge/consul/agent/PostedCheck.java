@@ -79,9 +79,9 @@ record PostedCheck(ConsulEntry.Check check, int removalMillis, Optional<PostedPr
     static final Duration MIN_CRITICAL_TIME = Duration.ofMinutes(1);
 
     /** Reads the checks of the service with this id and this endpoint. */
-    static PostedCheck of(Fields service, String serviceId, Endpoint main) {
-        Fields single = service.object("Check");
-        List<Fields> checks = Stream.concat(
+    static PostedCheck of(ConsulJsonReader service, String serviceId, Endpoint main) {
+        ConsulJsonReader single = service.object("Check");
+        List<ConsulJsonReader> checks = Stream.concat(
                         Stream.of(single)
                                 .filter(check ->
                                         hasTtl(check) || !kinds(List.of(check)).isEmpty()),
@@ -90,7 +90,7 @@ record PostedCheck(ConsulEntry.Check check, int removalMillis, Optional<PostedPr
         if (checks.stream().noneMatch(PostedCheck::hasTtl)) {
             return probed(checks, serviceId, main);
         }
-        Fields check = withTtl(checks);
+        ConsulJsonReader check = withTtl(checks);
         String defaultId = "service:" + serviceId + (checks.size() == 1 ? "" : ":" + (checks.indexOf(check) + 1));
         Duration ttl = ttl(check);
         Optional<Duration> criticalTime = check.duration(CRITICAL_TIME);
@@ -109,7 +109,7 @@ record PostedCheck(ConsulEntry.Check check, int removalMillis, Optional<PostedPr
                 Optional.empty());
     }
 
-    private static PostedCheck probed(List<Fields> checks, String serviceId, Endpoint main) {
+    private static PostedCheck probed(List<ConsulJsonReader> checks, String serviceId, Endpoint main) {
         String kinds = kinds(checks);
         Check.Kind kind = Stream.of(Check.Kind.values())
                 .filter(each -> checks.size() == 1 && each.name().equals(kinds))
@@ -122,7 +122,7 @@ record PostedCheck(ConsulEntry.Check check, int removalMillis, Optional<PostedPr
                                         : ", and checkers run only a single check by HTTP, TCP or GRPC (it has "
                                                 + checks.size() + ": " + kinds + ")")
                                 + "; " + USE_TTL + "; or " + USE_CHECKER));
-        Fields check = checks.get(0);
+        ConsulJsonReader check = checks.get(0);
         String id = check.text("CheckID").orElse("service:" + serviceId);
         return new PostedCheck(
                 new ConsulEntry.Check(id, 0, 0, firstStatus(check), false, ""),
@@ -130,30 +130,31 @@ record PostedCheck(ConsulEntry.Check check, int removalMillis, Optional<PostedPr
                 Optional.of(PostedProbe.of(check, kind, main)));
     }
 
-    private static CheckStatus firstStatus(Fields check) {
+    private static CheckStatus firstStatus(ConsulJsonReader check) {
         return check.has("Status") ? status(check) : CheckStatus.CRITICAL;
     }
 
     /** Reads the status of a check or of a heartbeat. */
-    static CheckStatus status(Fields check) {
+    static CheckStatus status(ConsulJsonReader check) {
         String text = check.text("Status").orElse("");
         return CheckStatus.parse(text)
                 .orElseThrow(() -> Rejection.invalid(check.path() + "Status", text, "passing, warning or critical"));
     }
 
-    private static Fields withTtl(List<Fields> checks) {
-        List<Fields> found = checks.stream().filter(PostedCheck::hasTtl).toList();
+    private static ConsulJsonReader withTtl(List<ConsulJsonReader> checks) {
+        List<ConsulJsonReader> found =
+                checks.stream().filter(PostedCheck::hasTtl).toList();
         if (found.size() > 1) {
             throw Rejection.invalid("checks with a TTL", found.size(), "one for each service");
         }
         return found.get(0);
     }
 
-    private static boolean hasTtl(Fields check) {
+    private static boolean hasTtl(ConsulJsonReader check) {
         return check.duration(TTL).isPresent();
     }
 
-    private static Duration ttl(Fields check) {
+    private static Duration ttl(ConsulJsonReader check) {
         Duration ttl = check.duration(TTL).orElseThrow();
         if (ttl.compareTo(MAX_TTL) > 0) {
             throw Rejection.invalid(check.path() + TTL, check.text(TTL).orElseThrow(), "at most 1h");
@@ -162,7 +163,7 @@ record PostedCheck(ConsulEntry.Check check, int removalMillis, Optional<PostedPr
     }
 
     /** Returns the kinds of those checks that Consul would run itself, such as HTTP and TCP, separated by commas. */
-    private static String kinds(List<Fields> checks) {
+    private static String kinds(List<ConsulJsonReader> checks) {
         return OTHER_KINDS.stream()
                 .filter(kind -> checks.stream().anyMatch(check -> check.has(kind)))
                 .collect(Collectors.joining(", "));

@@ -4,7 +4,7 @@ package dev.muster.bridge.consul.agent;
 import com.google.common.collect.Comparators;
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
-import dev.muster.config.Values;
+import dev.muster.config.ValueParsers;
 import dev.muster.config.check.Check;
 import dev.muster.config.check.InvalidCheckException;
 import dev.muster.core.Rejection;
@@ -46,7 +46,7 @@ record PostedProbe(Check check, Endpoint endpoint) {
     private record Target(String protocol, String address, int defaultPort, Map<String, String> keys) {}
 
     /** Reads a check of this kind. {@code main} is the endpoint of the service. */
-    static PostedProbe of(Fields posted, Check.Kind kind, Endpoint main) {
+    static PostedProbe of(ConsulJsonReader posted, Check.Kind kind, Endpoint main) {
         refuseOtherRequests(posted);
         Target target = target(posted, kind);
         Endpoint further = main.toBuilder()
@@ -62,7 +62,7 @@ record PostedProbe(Check check, Endpoint endpoint) {
     }
 
     /** Rejects check options that checkers do not support. The error does not repeat a value, because headers contain secrets. */
-    private static void refuseOtherRequests(Fields posted) {
+    private static void refuseOtherRequests(ConsulJsonReader posted) {
         if (!posted.text("Method").orElse("GET").equals("GET")
                 || !posted.object("Header").object().isEmpty()
                 || posted.has("Body")
@@ -74,7 +74,7 @@ record PostedProbe(Check check, Endpoint endpoint) {
         }
     }
 
-    private static Target target(Fields posted, Check.Kind kind) {
+    private static Target target(ConsulJsonReader posted, Check.Kind kind) {
         String text = posted.text(kind.name()).orElseThrow();
         if (CREDENTIALS.matcher(text).lookingAt()) {
             throw Rejection.of(
@@ -131,14 +131,15 @@ record PostedProbe(Check check, Endpoint endpoint) {
                 : host.toLowerCase(Locale.ROOT);
     }
 
-    private static Check check(Fields posted, Check.Kind kind, Target target, Endpoint endpoint) {
+    private static Check check(ConsulJsonReader posted, Check.Kind kind, Target target, Endpoint endpoint) {
         Map<String, String> keys = new HashMap<>(target.keys());
         keys.put(kind.key(), endpoint.getName());
         time(posted, "Interval", Check.MIN_EVERY, Check.MAX_EVERY).ifPresent(time -> keys.put("every", time));
         // The default timeout is the longest one that checkers allow, which equals Consul's default.
         keys.put(
                 "timeout",
-                time(posted, "Timeout", Check.MIN_TIMEOUT, Check.MAX_TIMEOUT).orElse(Values.text(Check.MAX_TIMEOUT)));
+                time(posted, "Timeout", Check.MIN_TIMEOUT, Check.MAX_TIMEOUT)
+                        .orElse(ValueParsers.text(Check.MAX_TIMEOUT)));
         time(posted, PostedCheck.CRITICAL_TIME, PostedCheck.MIN_CRITICAL_TIME, Check.MAX_REMOVE_AFTER)
                 .ifPresent(time -> keys.put("remove-after", time));
         posted.number("FailuresBeforeCritical", Check.MAX_PROBES)
@@ -156,13 +157,13 @@ record PostedProbe(Check check, Endpoint endpoint) {
     }
 
     /** Reads a duration up to {@code max}. As in Consul, one below the minimum counts as the minimum. */
-    private static Optional<String> time(Fields posted, String name, Duration min, Duration max) {
+    private static Optional<String> time(ConsulJsonReader posted, String name, Duration min, Duration max) {
         return posted.duration(name).map(time -> {
             if (time.compareTo(max) > 0) {
                 throw Rejection.invalid(
-                        posted.path() + name, posted.text(name).orElseThrow(), "at most " + Values.text(max));
+                        posted.path() + name, posted.text(name).orElseThrow(), "at most " + ValueParsers.text(max));
             }
-            return Values.text(Comparators.max(time, min));
+            return ValueParsers.text(Comparators.max(time, min));
         });
     }
 

@@ -2,8 +2,8 @@
 package dev.muster.bridge.consul.agent;
 
 import com.google.common.collect.Maps;
+import dev.muster.bridge.BridgeInstances;
 import dev.muster.bridge.ConsulTags;
-import dev.muster.bridge.Instances;
 import dev.muster.bridge.consul.CheckStatus;
 import dev.muster.bridge.consul.ConsulEntry;
 import dev.muster.core.Limits;
@@ -53,7 +53,7 @@ record PostedService(Instance instance, ConsulEntry entry, int removalMillis) {
             "Partition");
 
     /** Reads a registration. {@code namespace} is used unless the body names one; if it is empty, the default namespace is used. */
-    static PostedService of(Fields posted, String agent, String namespace) {
+    static PostedService of(ConsulJsonReader posted, String agent, String namespace) {
         try {
             return read(posted, agent, namespace);
         } catch (Rejection refusal) {
@@ -67,7 +67,7 @@ record PostedService(Instance instance, ConsulEntry entry, int removalMillis) {
      * Describes the first field of a registration that is probably misspelt. Such a field is ignored, and the intended field gets its
      * default.
      */
-    static Optional<String> misspelling(Fields posted) {
+    static Optional<String> misspelling(ConsulJsonReader posted) {
         return posted.misspelling(FIELDS)
                 .or(() -> posted.object("Check").misspelling(PostedCheck.FIELDS))
                 .or(() -> misspelling(posted.objects("Checks"), PostedCheck.FIELDS))
@@ -76,13 +76,13 @@ record PostedService(Instance instance, ConsulEntry entry, int removalMillis) {
                         misspelling(posted.object("TaggedAddresses").asObjects().values(), List.of("Address", "Port")));
     }
 
-    private static Optional<String> misspelling(Collection<Fields> objects, List<String> known) {
+    private static Optional<String> misspelling(Collection<ConsulJsonReader> objects, List<String> known) {
         return objects.stream()
                 .flatMap(object -> object.misspelling(known).stream())
                 .findFirst();
     }
 
-    private static PostedService read(Fields posted, String agent, String namespace) {
+    private static PostedService read(ConsulJsonReader posted, String agent, String namespace) {
         refuseServiceMesh(posted);
         String service = posted.text("Name").orElseThrow(() -> Rejection.invalid("Name", "", "the name of a service"));
         String id = posted.text("ID").orElse(service);
@@ -137,8 +137,8 @@ record PostedService(Instance instance, ConsulEntry entry, int removalMillis) {
                 && posted.getMetadataMap().equals(stored.getMetadataMap());
     }
 
-    private static void refuseServiceMesh(Fields posted) {
-        Fields connect = posted.object("Connect");
+    private static void refuseServiceMesh(ConsulJsonReader posted) {
+        ConsulJsonReader connect = posted.object("Connect");
         if (posted.has("Kind") || connect.has("SidecarService") || connect.isTrue("Native")) {
             throw Rejection.of(
                     Reason.REASON_UNSUPPORTED,
@@ -146,9 +146,9 @@ record PostedService(Instance instance, ConsulEntry entry, int removalMillis) {
         }
     }
 
-    private static Endpoint endpoint(Fields posted, String agent, boolean isSecure) {
+    private static Endpoint endpoint(ConsulJsonReader posted, String agent, boolean isSecure) {
         return Endpoint.newBuilder()
-                .setName(Instances.MAIN_ENDPOINT)
+                .setName(BridgeInstances.MAIN_ENDPOINT)
                 .setProtocol(isSecure ? "https" : "http")
                 .setHost(posted.text("Address").orElse(agent).replaceFirst("^\\[(.*)]$", "$1"))
                 .setPort(posted.number("Port", Limits.MAX_PORT)
@@ -156,7 +156,7 @@ record PostedService(Instance instance, ConsulEntry entry, int removalMillis) {
                 .build();
     }
 
-    private static Map<String, String> metadata(Fields posted) {
+    private static Map<String, String> metadata(ConsulJsonReader posted) {
         Map<String, String> metadata = posted.object("Meta").asTexts();
         for (String name : metadata.keySet()) {
             if (name.equals(ConsulTags.ENTRY) || name.startsWith(ReservedNames.METADATA_PREFIX)) {
@@ -170,8 +170,9 @@ record PostedService(Instance instance, ConsulEntry entry, int removalMillis) {
         return metadata;
     }
 
-    private static Map<String, ConsulEntry.Address> addresses(Fields posted) {
-        Map<String, Fields> addresses = posted.object("TaggedAddresses").asObjects();
+    private static Map<String, ConsulEntry.Address> addresses(ConsulJsonReader posted) {
+        Map<String, ConsulJsonReader> addresses =
+                posted.object("TaggedAddresses").asObjects();
         return Maps.transformValues(
                 addresses,
                 address -> new ConsulEntry.Address(

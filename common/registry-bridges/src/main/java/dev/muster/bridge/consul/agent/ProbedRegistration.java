@@ -4,7 +4,7 @@ package dev.muster.bridge.consul.agent;
 import dev.muster.bridge.RunningCheckers;
 import dev.muster.config.check.Check;
 import dev.muster.config.check.CheckResult;
-import dev.muster.config.check.Checkers;
+import dev.muster.config.check.CheckerNames;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
 import dev.muster.core.name.ServiceName;
@@ -73,10 +73,10 @@ final class ProbedRegistration {
     }
 
     private static void requireChecker(RegistryState state, ServiceName service) {
-        if (!new RunningCheckers(state).cover(Checkers.DEFAULT_GROUP, service)) {
+        if (!new RunningCheckers(state).cover(CheckerNames.DEFAULT_GROUP, service)) {
             throw Rejection.of(
                     Reason.REASON_INVALID,
-                    "no checker of the group " + Checkers.DEFAULT_GROUP + " runs the checks of " + service
+                    "no checker of the group " + CheckerNames.DEFAULT_GROUP + " runs the checks of " + service
                             + "; start 'muster checker', or " + PostedCheck.USE_TTL);
         }
     }

@@ -55,7 +55,7 @@ final class AgentIndexTest {
     private static RegistryState next(RegistryState state, Random random) {
         long revision = state.revision() + 1;
         String json = "{\"Name\":\"s" + random.nextInt(3) + "\",\"Port\":80,\"Check\":{\"TTL\":\"30s\"}}";
-        PostedService posted = PostedService.of(Fields.parse(json), "10.0.0." + random.nextInt(2), "");
+        PostedService posted = PostedService.of(ConsulJsonReader.parse(json), "10.0.0." + random.nextInt(2), "");
         InstanceName name = posted.name();
         Catalog catalog = state.catalog();
         if (catalog.instance(name) != null && random.nextBoolean()) {

@@ -128,7 +128,7 @@ final class AgentWritesTest {
     private static PostedService posted(String removal) {
         String json =
                 "{'Name':'orders','Port':80,'Check':{'TTL':'30s','DeregisterCriticalServiceAfter':'" + removal + "'}}";
-        return PostedService.of(Fields.parse(json.replace('\'', '"')), "10.0.0.5", "");
+        return PostedService.of(ConsulJsonReader.parse(json.replace('\'', '"')), "10.0.0.5", "");
     }
 
     private static Instance instance(String removal, Status status) {

@@ -60,7 +60,7 @@ final class ConsulFuzzTest implements FuzzTarget {
     }
 
     private static Instance register(String body) {
-        PostedService posted = PostedService.of(Fields.parse(body), "10.0.0.5", "");
+        PostedService posted = PostedService.of(ConsulJsonReader.parse(body), "10.0.0.5", "");
         Instance instance = posted.with(posted.firstStatus(), posted.entry());
         var unused = ConsulTags.of(instance);
         return instance;

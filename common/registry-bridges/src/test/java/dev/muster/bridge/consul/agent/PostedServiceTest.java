@@ -172,12 +172,12 @@ final class PostedServiceTest {
         String json = "{'Name':'orders','Port':80,'Check':{'TTL':'30s'}," + field + "}";
 
         assertThat(read(json).instance().getEndpoints(0).getHost()).isEqualTo("10.0.0.5");
-        assertThat(PostedService.misspelling(Fields.parse(json.replace('\'', '"')))
+        assertThat(PostedService.misspelling(ConsulJsonReader.parse(json.replace('\'', '"')))
                         .orElseThrow())
                 .contains(hint);
     }
 
     private static PostedService read(String json) {
-        return PostedService.of(Fields.parse(json.replace('\'', '"')), "10.0.0.5", "");
+        return PostedService.of(ConsulJsonReader.parse(json.replace('\'', '"')), "10.0.0.5", "");
     }
 }

@@ -6,7 +6,7 @@ import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.ServiceView;
 import dev.muster.keeper.disk.LogGuard;
 import dev.muster.keeper.edge.Readiness;
-import dev.muster.keeper.edge.Routes;
+import dev.muster.keeper.edge.RouteFileUpdater;
 import dev.muster.keeper.incident.DumpAnalysis;
 import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.incident.IncidentArchive;
@@ -74,7 +74,7 @@ public record KeeperContext(
         Consumer<Incident> onIncident,
         LogGuard logs,
         KnownSecrets secrets,
-        Map<String, Routes> proxies,
+        Map<String, RouteFileUpdater> proxies,
         Supplier<Map<InstanceKey, Readiness>> ownInstances,
         String namespace,
         boolean hasRegistry,

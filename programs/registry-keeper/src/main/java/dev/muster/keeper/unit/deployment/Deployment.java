@@ -2,7 +2,7 @@
 package dev.muster.keeper.unit.deployment;
 
 import dev.muster.keeper.manifest.Manifest;
-import dev.muster.keeper.manifest.Overlap;
+import dev.muster.keeper.manifest.OverlapCheck;
 import dev.muster.keeper.unit.lifecycle.Action;
 import dev.muster.keeper.unit.lifecycle.BeforeCommandRun;
 import dev.muster.keeper.unit.lifecycle.Phase;
@@ -235,7 +235,7 @@ public final class Deployment {
         Replacement next = new Replacement(
                 new ReplacementCause.NewManifest(target),
                 old,
-                old.isServing() && Overlap.obstacle(old.manifest(), target).isEmpty());
+                old.isServing() && OverlapCheck.obstacle(old.manifest(), target).isEmpty());
         replacement = Optional.of(next);
         oldStart = old.start();
         stage = Stage.REPLACING;

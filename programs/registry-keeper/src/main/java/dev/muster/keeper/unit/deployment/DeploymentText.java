@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit.deployment;
 
-import dev.muster.config.Values;
+import dev.muster.config.ValueParsers;
 import dev.muster.keeper.unit.lifecycle.Phase;
 import dev.muster.keeper.unit.lifecycle.UnitProcess;
 import java.time.Instant;
@@ -27,7 +27,7 @@ public final class DeploymentText {
         if (deployment.isTrying(last)) {
             return last.phase() == Phase.READY
                     ? "checking that the new process stays ready and is listed"
-                    : "waiting up to " + Values.text(last.manifest().start()) + " for the new process" + pid;
+                    : "waiting up to " + ValueParsers.text(last.manifest().start()) + " for the new process" + pid;
         }
         if (last.isStillListed()) {
             return last.isStandby() ? "switching the list and the routes" : "announcing the drain";

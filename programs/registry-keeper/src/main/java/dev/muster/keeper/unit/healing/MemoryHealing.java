@@ -2,7 +2,7 @@
 package dev.muster.keeper.unit.healing;
 
 import dev.muster.keeper.manifest.Manifest;
-import dev.muster.keeper.manifest.Overlap;
+import dev.muster.keeper.manifest.OverlapCheck;
 import dev.muster.keeper.memory.ErrorCounts;
 import dev.muster.keeper.memory.MemoryError;
 import dev.muster.keeper.memory.MemoryErrorKind;
@@ -305,7 +305,7 @@ public final class MemoryHealing {
     private Optional<String> obstacle(UnitProcess process) {
         return process.phase() == Phase.DOWN || !process.wasReady()
                 ? Optional.of("it does not serve")
-                : Overlap.obstacle(process.manifest()).or(() -> Overlap.obstacle(inForce.get()));
+                : OverlapCheck.obstacle(process.manifest()).or(() -> OverlapCheck.obstacle(inForce.get()));
     }
 
     /**

@@ -8,7 +8,7 @@ import dev.muster.keeper.memory.LaunchCommand;
 import dev.muster.keeper.memory.LogPosition;
 import dev.muster.keeper.memory.MemoryErrorKind;
 import dev.muster.keeper.memory.MemoryOption;
-import dev.muster.keeper.memory.Observation;
+import dev.muster.keeper.memory.MemoryWatchResult;
 import dev.muster.keeper.memory.SizeOptions;
 import dev.muster.keeper.memory.WatchMark;
 import dev.muster.keeper.process.Exit;
@@ -421,7 +421,7 @@ public final class UnitProcess {
                         || other.namespace().isEmpty());
     }
 
-    public void observed(Observation observation, Instant now) {
+    public void observed(MemoryWatchResult observation, Instant now) {
         jvm = observation.jvm();
         error.add(observation.errors(), observation.mark(), now);
     }

@@ -2,8 +2,8 @@
 package dev.muster.keeper.unit.program;
 
 import dev.muster.config.VariableParser;
+import dev.muster.keeper.manifest.PortPlaceholders;
 import dev.muster.keeper.manifest.ProgramFiles;
-import dev.muster.keeper.manifest.Template;
 import dev.muster.keeper.memory.WatchMark;
 import dev.muster.keeper.process.Exit;
 import dev.muster.keeper.process.Launcher;
@@ -267,7 +267,7 @@ public final class ProcessDriver {
     public void stop(boolean isAlone) {
         includeStrays();
         if (process.manifest().stop().isEmpty()
-                || !(isAlone || process.manifest().stop().stream().anyMatch(Template::hasPort))) {
+                || !(isAlone || process.manifest().stop().stream().anyMatch(PortPlaceholders::hasPort))) {
             terminate();
             return;
         }

@@ -3,7 +3,7 @@ package dev.muster.keeper.unit.program;
 
 import dev.muster.keeper.manifest.EnvironmentFile;
 import dev.muster.keeper.manifest.Manifest;
-import dev.muster.keeper.manifest.Template;
+import dev.muster.keeper.manifest.PortPlaceholders;
 import dev.muster.keeper.process.Account;
 import dev.muster.keeper.process.Launcher;
 import dev.muster.keeper.process.ProcessId;
@@ -93,7 +93,7 @@ record ProgramEnvironment(Map<String, String> variables, Optional<Account> accou
     Map<String, String> merge(Manifest manifest, Map<String, Integer> ports) {
         Map<String, String> all = new HashMap<>(account.map(Account::variables).orElse(Map.of()));
         all.putAll(variables);
-        manifest.environment().forEach((name, value) -> all.put(name, Template.fill(value, ports)));
+        manifest.environment().forEach((name, value) -> all.put(name, PortPlaceholders.fill(value, ports)));
         all.put("MUSTER_UNIT", manifest.unit());
         return all;
     }

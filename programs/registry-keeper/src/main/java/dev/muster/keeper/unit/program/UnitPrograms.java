@@ -3,9 +3,9 @@ package dev.muster.keeper.unit.program;
 
 import dev.muster.config.FileProblem;
 import dev.muster.host.control.RefusalException;
-import dev.muster.keeper.edge.Routes;
+import dev.muster.keeper.edge.RouteFileUpdater;
 import dev.muster.keeper.manifest.Manifest;
-import dev.muster.keeper.manifest.Template;
+import dev.muster.keeper.manifest.PortPlaceholders;
 import dev.muster.keeper.memory.LaunchCommand;
 import dev.muster.keeper.memory.MemoryWatch;
 import dev.muster.keeper.process.Launcher;
@@ -125,13 +125,13 @@ public final class UnitPrograms {
         return launch(argv, UnaryOperator.identity(), log, marker);
     }
 
-    /** Reloads a proxy, and returns the exit code or {@link Routes#RELOAD_IGNORED}. */
+    /** Reloads a proxy, and returns the exit code or {@link RouteFileUpdater#RELOAD_IGNORED}. */
     public int reloadRoutes() {
         Optional<NginxWorkers> workers =
                 process.filter(id -> manifest.canReload()).flatMap(NginxWorkers::of);
         int exitCode = reloadUnchecked();
         return exitCode == 0 && workers.filter(former -> !former.awaitNewOne()).isPresent()
-                ? Routes.RELOAD_IGNORED
+                ? RouteFileUpdater.RELOAD_IGNORED
                 : exitCode;
     }
 
@@ -176,9 +176,9 @@ public final class UnitPrograms {
      * Runs the check command. Its output is part of the result and is also appended to the unit's log. Without a command, everything
      * passes.
      */
-    public Routes.Check check() {
+    public RouteFileUpdater.Check check() {
         if (manifest.check().isEmpty()) {
-            return new Routes.Check(0, "");
+            return new RouteFileUpdater.Check(0, "");
         }
         Path outputFile = log.resolveSibling(manifest.unit() + ".check");
         try {
@@ -189,10 +189,10 @@ public final class UnitPrograms {
             String line = secrets.hideIn(new String(output, StandardCharsets.UTF_8))
                     .strip()
                     .replaceAll("\\s*\\n\\s*", "; ");
-            return new Routes.Check(
+            return new RouteFileUpdater.Check(
                     exitCode, line.length() > MAX_REASON_CHARS ? line.substring(0, MAX_REASON_CHARS) : line);
         } catch (IOException e) {
-            return new Routes.Check(-1, FileProblem.reason(e));
+            return new RouteFileUpdater.Check(-1, FileProblem.reason(e));
         }
     }
 
@@ -223,7 +223,7 @@ public final class UnitPrograms {
         }
         return CompletableFuture.supplyAsync(
                 () -> {
-                    Routes.Check check = check();
+                    RouteFileUpdater.Check check = check();
                     if (check.exitCode() != 0) {
                         throw new RefusalException("the check of " + unit
                                 + " failed, so it was not reloaded; see its log: " + check.output());
@@ -277,12 +277,12 @@ public final class UnitPrograms {
     }
 
     private List<String> fill(List<String> argv) throws IOException {
-        if (process.isEmpty() && argv.stream().anyMatch(argument -> argument.contains(Template.PID))) {
-            throw new IOException("no process is known for " + Template.PID);
+        if (process.isEmpty() && argv.stream().anyMatch(argument -> argument.contains(PortPlaceholders.PID))) {
+            throw new IOException("no process is known for " + PortPlaceholders.PID);
         }
         String pid = process.map(id -> Long.toString(id.pid())).orElse("");
         return argv.stream()
-                .map(argument -> Template.fill(argument.replace(Template.PID, pid), ports))
+                .map(argument -> PortPlaceholders.fill(argument.replace(PortPlaceholders.PID, pid), ports))
                 .toList();
     }
 }

@@ -2,7 +2,7 @@
 package dev.muster.keeper.unit.replacement;
 
 import dev.muster.keeper.manifest.Manifest;
-import dev.muster.keeper.manifest.Overlap;
+import dev.muster.keeper.manifest.OverlapCheck;
 import dev.muster.keeper.memory.MemoryOption;
 import dev.muster.keeper.memory.WatchMark;
 import dev.muster.keeper.process.PidFile;
@@ -250,7 +250,7 @@ public final class UnitProcesses {
         return running.overlaps()
                 && (successor != null
                         || running.isDeployment()
-                        || (Overlap.obstacle(manifests.inForce()).isEmpty() && manifests.isPrepared()));
+                        || (OverlapCheck.obstacle(manifests.inForce()).isEmpty() && manifests.isPrepared()));
     }
 
     private void diagnose(Replacement running, MemoryIncident incident, Instant now) {

@@ -5,7 +5,7 @@ import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.RunningManifest;
 import dev.muster.keeper.memory.MemoryOption;
-import dev.muster.keeper.memory.Observation;
+import dev.muster.keeper.memory.MemoryWatchResult;
 import dev.muster.keeper.process.Exit;
 import dev.muster.keeper.process.ProcessId;
 import dev.muster.keeper.unit.deployment.Deployment;
@@ -21,7 +21,7 @@ import dev.muster.keeper.unit.lifecycle.RestartPolicy;
 import dev.muster.keeper.unit.lifecycle.UnitManifests;
 import dev.muster.keeper.unit.lifecycle.UnitProcess;
 import dev.muster.keeper.unit.lifecycle.UnitRecord;
-import dev.muster.keeper.unit.lifecycle.UnreadyReports;
+import dev.muster.keeper.unit.lifecycle.UnreadinessReporter;
 import dev.muster.keeper.unit.replacement.MemoryIncident;
 import dev.muster.keeper.unit.replacement.Replacement;
 import dev.muster.keeper.unit.replacement.UnitProcesses;
@@ -58,7 +58,7 @@ public final class UnitStateMachine {
 
     private final String boot;
     private final List<Action> actions = new ArrayList<>();
-    private final UnreadyReports unready = new UnreadyReports(actions::add);
+    private final UnreadinessReporter unready = new UnreadinessReporter(actions::add);
     private final RestartPolicy restarts;
     private final UnhealedMemoryErrors refusals;
     private final MemoryHealing memory;
@@ -289,7 +289,7 @@ public final class UnitStateMachine {
 
     /** Reacts to memory errors and failing readiness probes. */
     private void supervise(UnitProcess current, Instant now) {
-        if (UnreadyReports.isStuck(current, now)) {
+        if (UnreadinessReporter.isStuck(current, now)) {
             stuck(current, now);
         }
         if (state() == UnitState.RUNNING && current.isServing()) {
@@ -314,7 +314,7 @@ public final class UnitStateMachine {
                 && process.manifest().memory().restarts() > 0) {
             hung(
                     process,
-                    UnreadyReports.describeStuck(process),
+                    UnreadinessReporter.describeStuck(process),
                     process.probeProblem().orElse(""),
                     now);
         } else {
@@ -409,7 +409,7 @@ public final class UnitStateMachine {
      * Handles the findings of the JVM's memory watch. The last observation must precede {@link #hung} and
      * {@link #exited}.
      */
-    public void observed(UnitProcess process, Observation observation, Instant now) {
+    public void observed(UnitProcess process, MemoryWatchResult observation, Instant now) {
         process.observed(observation, now);
         if (processes.isHealing(process)) {
             process.error().take().ifPresent(processes.replacement().orElseThrow()::errorFollowed);

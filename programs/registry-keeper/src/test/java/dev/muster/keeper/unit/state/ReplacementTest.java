@@ -11,7 +11,7 @@ import dev.muster.keeper.memory.JvmFacts;
 import dev.muster.keeper.memory.MemoryError;
 import dev.muster.keeper.memory.MemoryErrorKind;
 import dev.muster.keeper.memory.MemoryOption;
-import dev.muster.keeper.memory.Observation;
+import dev.muster.keeper.memory.MemoryWatchResult;
 import dev.muster.keeper.memory.SizeOptions;
 import dev.muster.keeper.memory.WatchMark;
 import dev.muster.keeper.process.ProcessId;
@@ -480,7 +480,9 @@ final class ReplacementTest {
         JvmFacts helper = new JvmFacts(
                 Optional.of(new ProcessId("boot", 99, 0)), Optional.of(List.of("-Xmx1g", "-Xmx74m")), Map.of(), "");
         host.machine.observed(
-                host.machine.processes().get(1), new Observation(helper, List.of(), WatchMark.NONE, false), host.now);
+                host.machine.processes().get(1),
+                new MemoryWatchResult(helper, List.of(), WatchMark.NONE, false),
+                host.now);
         host.run(20);
 
         assertHealed();

@@ -8,12 +8,12 @@ import dev.muster.host.control.Attribution;
 import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.ManifestParser;
-import dev.muster.keeper.manifest.Overlap;
+import dev.muster.keeper.manifest.OverlapCheck;
 import dev.muster.keeper.memory.JvmFacts;
 import dev.muster.keeper.memory.MemoryError;
 import dev.muster.keeper.memory.MemoryErrorKind;
 import dev.muster.keeper.memory.MemoryOption;
-import dev.muster.keeper.memory.Observation;
+import dev.muster.keeper.memory.MemoryWatchResult;
 import dev.muster.keeper.memory.WatchMark;
 import dev.muster.keeper.process.Exit;
 import dev.muster.keeper.process.ProcessId;
@@ -238,7 +238,7 @@ final class SimulatedHost {
                     Optional.of(program.options),
                     Map.of(MemoryOption.HEAP, 64L << 20, MemoryOption.STACK, 1L << 20),
                     "");
-            machine.observed(process, new Observation(jvm, errors, WatchMark.NONE, false), now);
+            machine.observed(process, new MemoryWatchResult(jvm, errors, WatchMark.NONE, false), now);
         }
     }
 
@@ -318,7 +318,7 @@ final class SimulatedHost {
     private void start(UnitProcess process) {
         assertThat(machine.summary().wanted()).isTrue();
         assertThat(programs)
-                .hasSizeLessThan(Overlap.obstacle(process.manifest()).isPresent() ? 1 : 2)
+                .hasSizeLessThan(OverlapCheck.obstacle(process.manifest()).isPresent() ? 1 : 2)
                 .doesNotContainKey(process.start());
         Program program = new Program();
         program.version = version(process.manifest());

@@ -4,7 +4,7 @@ package dev.muster.client.internal.lock.hold;
 import dev.muster.client.MusterException;
 import dev.muster.client.MusterException.Fate;
 import dev.muster.client.MusterException.Reason;
-import dev.muster.client.internal.connection.Connections;
+import dev.muster.client.internal.connection.ConnectionComponents;
 import dev.muster.client.internal.connection.HomeCluster;
 import dev.muster.client.internal.connection.LeaderCalls;
 import dev.muster.client.internal.connection.UnaryCalls;
@@ -20,7 +20,7 @@ import java.util.random.RandomGenerator;
 /** The components of a client that its locks use. {@code connections} is a supplier, because a restart of the event loop replaces them. */
 public record LockContext(
         RestartingLoop loop,
-        Supplier<Connections> connections,
+        Supplier<ConnectionComponents> connections,
         BlockingCalls blocking,
         RandomGenerator random,
         Duration requestTimeout) {
@@ -57,7 +57,7 @@ public record LockContext(
      */
     public CompletableFuture<Void> release(
             String lock, LongFunction<CompletableFuture<?>> hedged, BooleanSupplier useful) {
-        return new Release(loop, requestTimeout, lock, hedged, useful).start();
+        return new LockRelease(loop, requestTimeout, lock, hedged, useful).start();
     }
 
     /** Returns the exception with which an operation of a {@link Hold} fails if the lock is lost. */

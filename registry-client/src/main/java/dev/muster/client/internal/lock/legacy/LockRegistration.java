@@ -12,7 +12,7 @@ import dev.muster.client.internal.lock.hold.LockContext;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
 import dev.muster.client.internal.mapping.InstanceMapper;
-import dev.muster.client.internal.routing.Times;
+import dev.muster.client.internal.routing.RoutingTimeouts;
 import dev.muster.v1.GrantLeaseRequest;
 import dev.muster.v1.GrantLeaseResponse;
 import dev.muster.v1.Header;
@@ -177,7 +177,7 @@ final class LockRegistration {
      * same. After a failure the registration may be under the new lease or under an earlier one. One move at a time.
      */
     CompletableFuture<?> moveToLease(Duration ttl, long deadline) {
-        Duration possible = Times.clamp(ttl, MIN_TTL, Hold.LONGEST_TIME);
+        Duration possible = RoutingTimeouts.clamp(ttl, MIN_TTL, Hold.LONGEST_TIME);
         return afterEarlierMoves(deadline)
                 .thenCompose(nothing -> client.calls().hedge(deadline, node -> grantAt(node, possible)))
                 .thenCompose(lease -> {

@@ -11,7 +11,7 @@ import dev.muster.client.internal.lock.hold.Hold;
 import dev.muster.client.internal.lock.hold.LockContext;
 import dev.muster.client.internal.loop.Backoff;
 import dev.muster.client.internal.loop.EventLoop;
-import dev.muster.client.internal.mapping.Retry;
+import dev.muster.client.internal.mapping.RetryRule;
 import dev.muster.client.internal.view.LiveView;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -214,7 +214,8 @@ public final class WatchingAttempt implements Attempt {
         trying = false;
         if (failure == null) {
             tryAgain(parameters.unanswered("the lock had ended when the answer arrived"));
-        } else if (!(failure instanceof MusterException refusal) || !Retry.WATCHED_LOCK.isRetryable(refusal.reason())) {
+        } else if (!(failure instanceof MusterException refusal)
+                || !RetryRule.WATCHED_LOCK.isRetryable(refusal.reason())) {
             result.completeExceptionally(failure);
         } else if (refusal.reason() != Reason.CONFLICT) {
             tryAgain(parameters.unanswered(refusal.detail()));

@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.rpc.service;
+
+import dev.muster.config.HostPort;
+import dev.muster.core.access.AccessControl;
+import dev.muster.core.access.Resource;
+import dev.muster.server.fleet.FleetProblems;
+import dev.muster.server.health.NodeHealth;
+import dev.muster.server.health.NodeProblems;
+import dev.muster.server.problem.Causes;
+import dev.muster.server.problem.ClientProblems;
+import dev.muster.server.problem.ProblemList;
+import dev.muster.server.replica.Peer;
+import dev.muster.server.replica.Replica;
+import dev.muster.server.replica.Statuses;
+import dev.muster.server.rpc.access.Caller;
+import dev.muster.v1.ListProblemsRequest;
+import dev.muster.v1.ListProblemsResponse;
+import dev.muster.v1.Permission;
+import dev.muster.v1.Problem;
+import dev.muster.v1.ProblemKind;
+import dev.muster.v1.ProblemsGrpc;
+import dev.muster.v1.Reason;
+import dev.muster.v1.Severity;
+import dev.muster.v1.ShareNoteRequest;
+import dev.muster.v1.ShareNoteResponse;
+import io.grpc.Metadata;
+import io.grpc.stub.StreamObserver;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The gRPC service for the list of open problems. Each node decides by itself whether the caller may see the problems
+ * of that node's clients. Thread-safe.
+ */
+public final class ProblemsGrpcService extends ProblemsGrpc.ProblemsImplBase {
+    private final Replica replica;
+    private final ServiceDependencies backend;
+    private final NodeHealth health;
+    private final ClientProblems clients;
+    private final Reads reads;
+    private final UnaryCallCompleter unary;
+
+    public ProblemsGrpcService(
+            ServiceDependencies backend,
+            NodeHealth health,
+            ClientProblems clients,
+            Reads reads,
+            UnaryCallCompleter unary) {
+        this.replica = backend.replica();
+        this.backend = backend;
+        this.health = health;
+        this.clients = clients;
+        this.reads = reads;
+        this.unary = unary;
+    }
+
+    @Override
+    public void list(ListProblemsRequest request, StreamObserver<ListProblemsResponse> observer) {
+        unary.read(observer, () -> {
+            reads.rules().fleet().problems(request);
+            Caller caller = Caller.current();
+            return request.getLocal()
+                    ? CompletableFuture.completedFuture(
+                            ProblemList.answer(own(seesAll(caller))).build())
+                    : reads.admit(request.getRead()).thenCompose(nothing -> listAll(request, caller));
+        });
+    }
+
+    @Override
+    public void share(ShareNoteRequest request, StreamObserver<ShareNoteResponse> observer) {
+        unary.read(observer, () -> {
+            reads.rules().fleet().share(request);
+            return CompletableFuture.completedFuture(ShareNoteResponse.newBuilder()
+                    .setNote(clients.notifiers().share(request))
+                    .build());
+        });
+    }
+
+    /**
+     * Returns the problems that this node knows without asking other nodes, for the metrics. They are not filtered by
+     * the permissions of a caller.
+     */
+    public CompletableFuture<List<Problem>> known() {
+        List<Problem> own = own(true);
+        Map<String, String> hosts = nodeHosts();
+        return backend.overview()
+                .read("", -1, view -> ProblemList.join(FleetProblems.of(view.unrestricted(), hosts, own)));
+    }
+
+    private CompletableFuture<ListProblemsResponse> listAll(ListProblemsRequest request, Caller caller) {
+        boolean seesAll = seesAll(caller);
+        List<CompletableFuture<List<Problem>>> answers = new ArrayList<>();
+        answers.add(CompletableFuture.completedFuture(own(seesAll)));
+        replica.members().stream()
+                .filter(member -> !member.node().equals(replica.node()))
+                .forEach(member -> answers.add(ask(member, caller)));
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+                .thenCompose(all -> {
+                    List<Problem> ofNodes = answers.stream()
+                            .flatMap(answer -> answer.join().stream())
+                            .toList();
+                    Map<String, String> hosts = nodeHosts();
+                    return backend.overview()
+                            .read(
+                                    caller.identity(),
+                                    reads.age(request.getRead()),
+                                    view -> ProblemList.answer(FleetProblems.of(
+                                                    caller.isNode() ? view.unrestricted() : view, hosts, ofNodes))
+                                            .setHeader(view.header())
+                                            .setPartial(!seesAll)
+                                            .build());
+                });
+    }
+
+    private boolean seesAll(Caller caller) {
+        // A node that has not received the access rules yet would treat the cluster as open.
+        boolean knowsRules = !replica.state().clusterId().isEmpty();
+        return caller.isNode()
+                || (knowsRules
+                        && replica.state()
+                                .access()
+                                .allows(caller.identity(), Permission.PERMISSION_READ, new Resource("*", "*")));
+    }
+
+    private List<Problem> own(boolean withClients) {
+        AccessControl access = replica.state().access();
+        return Stream.concat(
+                        health.findings().problems().stream(),
+                        withClients ? clients.list(access).stream() : Stream.empty())
+                .toList();
+    }
+
+    private Map<String, String> nodeHosts() {
+        return replica.members().stream()
+                .collect(Collectors.toMap(
+                        Peer::node,
+                        member -> HostPort.parse(member.clientAddress()).host(),
+                        (one, other) -> one));
+    }
+
+    /** Asks another member on behalf of the caller. If the caller is a node, this node asks with its own certificate. */
+    private CompletableFuture<List<Problem>> ask(Peer member, Caller caller) {
+        Metadata headers = caller.isNode() ? new Metadata() : caller.forwardedBy(replica.node());
+        return backend.problemsAt()
+                .apply(member.clientAddress(), headers)
+                .handle((answer, failure) ->
+                        failure == null ? answer.getProblemsList() : List.of(unanswered(member, failure)));
+    }
+
+    /**
+     * Returns the problem for a member that has not answered this request. One missing answer is at most a warning. If
+     * the node stays silent, the health checks report that under the same problem id.
+     */
+    private Problem unanswered(Peer member, Throwable failure) {
+        String node = member.node();
+        boolean isOlder = Statuses.error(failure).getReason() == Reason.REASON_UNSUPPORTED;
+        return ProblemList.problem(
+                        NodeProblems.idOf(node),
+                        isOlder ? ProblemKind.PROBLEM_KIND_NODE_WARNING : ProblemKind.PROBLEM_KIND_NODE_UNREACHABLE,
+                        isOlder ? Severity.SEVERITY_NOTE : Severity.SEVERITY_WARNING,
+                        Causes.REGISTRY)
+                .setNode(node)
+                .setSinceMillis(clients.clockMillis().getAsLong())
+                .setText("the problems of node " + node + " are unknown, because it "
+                        + (isOlder ? "is older than 0.8.0" : "does not answer"))
+                .setRemedy("see 'muster status'")
+                .build();
+    }
+}
