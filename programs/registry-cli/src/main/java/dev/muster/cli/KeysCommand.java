@@ -4,6 +4,7 @@ package dev.muster.cli;
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.ClusterAvailability;
 import dev.muster.cli.context.Context;
+import dev.muster.cli.context.DevelopmentNode;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.context.SinceArgument;
 import dev.muster.cli.output.BackupView;
@@ -12,7 +13,6 @@ import dev.muster.cli.output.KeySetView;
 import dev.muster.cli.output.KeyspaceView;
 import dev.muster.cli.output.LedgerView;
 import dev.muster.cli.output.Output;
-import dev.muster.client.BackupNeeds;
 import dev.muster.client.Key;
 import dev.muster.client.KeyLedger;
 import dev.muster.client.KeySet;
@@ -23,7 +23,6 @@ import dev.muster.client.KeyspaceOverview;
 import dev.muster.client.KeyspaceSpec;
 import dev.muster.client.KeyspaceUpdate;
 import dev.muster.client.Keyspaces;
-import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import java.math.BigInteger;
 import java.util.List;
@@ -106,7 +105,7 @@ final class KeysCommand {
                         .printMessage("the keyspace begins closed, because its name may have issued numbers before the "
                                 + "restore; if it never has, resume it from " + next(created));
             }
-            showOutlook(details, keepsItsData(client));
+            showOutlook(details, !DevelopmentNode.isAt(client.cluster()));
             warnOfShortLife(details);
         });
     }
@@ -330,15 +329,6 @@ final class KeysCommand {
     private void warnOfShortLife(KeyspaceDetails keyspace) {
         KeyspaceChangeGuard.shortLife(keyspace)
                 .ifPresent(text -> context.output().printMessage("warning: " + text));
-    }
-
-    /** Returns false for a node in development mode. The change is already done, so a failure of this question must not fail the command. */
-    private static boolean keepsItsData(MusterClient client) {
-        try {
-            return client.cluster().backupNeeds().filter(BackupNeeds::temporary).isEmpty();
-        } catch (MusterException e) {
-            return true;
-        }
     }
 
     private void showOutlook(KeyspaceDetails keyspace, boolean mentionsRestore) {

@@ -47,6 +47,28 @@ public final class FakeCluster implements ClusterAdmin {
     /** How often a single node was asked for its status. */
     public int statusQueries;
 
+    /** Whether the nodes say that they run in development mode. */
+    public boolean isTemporary;
+
+    /** Returns the answer of a node that is the only member of its cluster. */
+    public static NodeAnswer<NodeStatus> alone(int port) {
+        return NodeAnswer.of(
+                address(port),
+                status(
+                        "c-1",
+                        "a",
+                        NodeRole.LEADER,
+                        "a",
+                        true,
+                        "",
+                        1,
+                        1,
+                        "",
+                        List.of(),
+                        List.of(),
+                        List.of(member("a", port))));
+    }
+
     public static NodeAnswer<NodeStatus> leader(String node, int port) {
         return NodeAnswer.of(address(port), status(node, NodeRole.LEADER, "a", true));
     }
@@ -224,7 +246,7 @@ public final class FakeCluster implements ClusterAdmin {
 
     @Override
     public Optional<BackupNeeds> backupNeeds() {
-        return backupNeed().map(need -> new BackupNeeds(need, Optional.of(new BackupNeeds.Access(0, 0))));
+        return backupNeed().map(need -> new BackupNeeds(need, Optional.of(new BackupNeeds.Access(0, 0)), isTemporary));
     }
 
     @Override

@@ -33,6 +33,12 @@ final class DevConfigTest {
     }
 
     @Test
+    void dataIsTemporaryUnlessTheUserNamesItsDirectory() {
+        assertThat(load(Map.of(), "--dev").config().temporary()).isTrue();
+        assertThat(load(Map.of(), "--dev", "--data=/kept").config().temporary()).isFalse();
+    }
+
+    @Test
     void environmentOfARealNodeIsIgnored() {
         Map<String, String> real = Map.of(
                 "MUSTER_CONFIG", "/missing/muster.yaml",

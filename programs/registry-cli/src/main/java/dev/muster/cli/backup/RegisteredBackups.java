@@ -2,6 +2,7 @@
 package dev.muster.cli.backup;
 
 import dev.muster.cli.context.ClusterAvailability;
+import dev.muster.cli.context.DevelopmentNode;
 import dev.muster.cli.output.BackupLag;
 import dev.muster.cli.output.BackupReport;
 import dev.muster.cli.output.BackupReports;
@@ -39,7 +40,8 @@ public final class RegisteredBackups {
             return BackupReports.UNREACHABLE;
         }
         try {
-            return new BackupReports(reports(list(client).instances(), nodes, now), "");
+            List<BackupReport> known = reports(list(client).instances(), nodes, now);
+            return new BackupReports(known, "", !known.isEmpty() || !DevelopmentNode.isAt(client.cluster()));
         } catch (MusterException e) {
             return new BackupReports(List.of(), e.detail());
         }

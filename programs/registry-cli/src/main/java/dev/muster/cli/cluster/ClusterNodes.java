@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.cluster;
 
+import dev.muster.cli.context.DevelopmentNode;
 import dev.muster.cli.output.NodeRow;
 import dev.muster.client.ClusterAdmin;
 import dev.muster.client.Member;
@@ -33,13 +34,20 @@ public record ClusterNodes(List<NodeRow> nodes, List<Member> members) {
         if (!others.isEmpty()) {
             answers.addAll(cluster.status(others));
         }
-        return of(answers, members);
+        return of(answers, members).withoutOutsidersOfDevelopmentNode(cluster);
     }
 
     /** Queries only the endpoints. */
     public static ClusterNodes queryEndpoints(ClusterAdmin cluster) {
         List<NodeAnswer<NodeStatus>> answers = cluster.status();
-        return of(answers, members(answers));
+        return of(answers, members(answers)).withoutOutsidersOfDevelopmentNode(cluster);
+    }
+
+    /** The default endpoints are those of three local nodes, but development mode never has the other two. */
+    private ClusterNodes withoutOutsidersOfDevelopmentNode(ClusterAdmin cluster) {
+        return members.size() == 1 && !outsiders().isEmpty() && DevelopmentNode.isAt(cluster)
+                ? withoutOutsiders()
+                : this;
     }
 
     /** Queries one node. Empty if it does not answer. */

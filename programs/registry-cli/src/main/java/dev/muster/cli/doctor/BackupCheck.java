@@ -20,7 +20,7 @@ record BackupCheck(BackupReports backups) implements DoctorCheck {
                     backups.failureSentence(),
                     "run this with credentials that may read the service muster/backup, such as those of the keeper"));
         }
-        if (backups.known().isEmpty()) {
+        if (backups.known().isEmpty() && backups.areExpected()) {
             return List.of(Finding.note(
                     SUBJECT,
                     "no backup is registered",

@@ -265,6 +265,19 @@ final class StatusCommandTest {
     }
 
     @Test
+    void onlyDevelopmentModeHidesTheDefaultEndpointsThatHaveNoNode() {
+        shell.muster.cluster.status.addAll(
+                List.of(FakeCluster.alone(7440), FakeCluster.down(7450), FakeCluster.down(7460)));
+        assertThat(shell.run("status").data()).contains("7440", "7450", "7460");
+
+        shell.muster.cluster.isTemporary = true;
+        Run run = shell.run("status");
+
+        assertThat(run.data() + run.messages()).contains("7440").doesNotContain("7450", "7460");
+        assertThat(run.exitCode()).isZero();
+    }
+
+    @Test
     void silentEndpointThatIsNoMemberIsNoProblem() {
         shell.muster.cluster.status.add(FakeCluster.telling("a", 7440, "", List.of(), List.of()));
         shell.muster.cluster.status.add(FakeCluster.telling("b", 7450, "", List.of(), List.of()));
