@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.config.system;
 
+import java.util.Locale;
+
 /** The service {@code muster/backup}, in which each folder with backups is an instance, and the keys of its metadata. */
 public final class BackupNames {
 
@@ -38,5 +40,13 @@ public final class BackupNames {
      */
     public static final String LAST = "-last";
 
+    private static final int MAX_HOST_CHARS = 64;
+
     private BackupNames() {}
+
+    /** Returns the beginning of the instance ids of a host, with only characters that are valid at every feature level. */
+    public static String idPrefix(String host) {
+        String name = host.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-") + "-";
+        return name.substring(Math.max(0, name.length() - MAX_HOST_CHARS)).replaceFirst("^-+", "");
+    }
 }

@@ -3,6 +3,7 @@ package dev.muster.hosts.local;
 
 import dev.muster.config.TextFile;
 import dev.muster.config.YamlDocument;
+import dev.muster.config.system.BackupNames;
 import dev.muster.host.layout.HostFile;
 import dev.muster.host.layout.Ownership;
 import java.io.IOException;
@@ -11,7 +12,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -135,7 +135,7 @@ public record BackupUnits(LocalHost host) {
      * Whether the registry lists the regular backups of this host as good. Their instance id begins with the host name.
      */
     private boolean hasGoodBackup() throws IOException {
-        return isUp(host.system().hostname().toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-") + "-");
+        return isUp(BackupNames.idPrefix(host.system().hostname()));
     }
 
     /** Whether a running process whose id has this prefix reports its backups as good. */

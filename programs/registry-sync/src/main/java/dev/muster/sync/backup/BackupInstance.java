@@ -11,7 +11,6 @@ import dev.muster.config.system.SystemNames;
 import dev.muster.host.HostName;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -19,7 +18,6 @@ import java.util.Map;
  * Stateless.
  */
 final class BackupInstance {
-    private static final int MAX_HOST_CHARS = 64;
 
     private BackupInstance() {}
 
@@ -43,14 +41,14 @@ final class BackupInstance {
      * instance show the host.
      */
     static ServiceInstance regular(Path folder, Duration interval) {
-        return describe(folder, idPrefix(HostName.orElse("localhost")), "")
+        return describe(folder, BackupNames.idPrefix(HostName.orElse("localhost")), "")
                 .metadata(BackupNames.INTERVAL, interval.toString());
     }
 
     /** Describes the last good backup in a folder with regular backups. This instance has no lease, so it stays when the process ends. */
     static ServiceInstance last(Path folder, Duration interval, GoodBackups backups) {
         return withLastGood(
-                describe(folder, idPrefix(HostName.orElse("localhost")), BackupNames.LAST)
+                describe(folder, BackupNames.idPrefix(HostName.orElse("localhost")), BackupNames.LAST)
                         .metadata(BackupNames.INTERVAL, interval.toString()),
                 backups);
     }
@@ -68,12 +66,6 @@ final class BackupInstance {
                 .metadata(BackupNames.REVISION, Long.toUnsignedString(newest.revision()))
                 .metadata(BackupNames.FINGERPRINT, Long.toHexString(newest.fingerprint()))
                 .metadata(BackupNames.ACCESS, Long.toHexString(newest.accessFingerprint()));
-    }
-
-    /** Derives an id prefix from the host name, using only characters that are valid at every feature level. */
-    static String idPrefix(String host) {
-        String name = host.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-") + "-";
-        return name.substring(Math.max(0, name.length() - MAX_HOST_CHARS)).replaceFirst("^-+", "");
     }
 
     private static ServiceInstance describe(Path folder, String idPrefix, String idSuffix) {

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.sync.backup;
+package dev.muster.config.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class BackupInstanceTest {
+final class BackupNamesTest {
     @ParameterizedTest
     @CsvSource({"alpha, alpha-", "Alpha.Example.COM, alpha-example-com-", "_, ''"})
     void idIsValidWhateverTheHostIsCalled(String host, String prefix) {
-        assertThat(BackupInstance.idPrefix(host)).isEqualTo(prefix);
+        assertThat(BackupNames.idPrefix(host)).isEqualTo(prefix);
     }
 }
