@@ -88,6 +88,7 @@ final class UpstreamBisection {
 
     private boolean passes(List<Upstream> upstreams) throws IOException {
         if (System.nanoTime() > deadline) {
+            lastOutput = "not checked, because the earlier checks took more than " + TIMEOUT.toSeconds() + " s";
             return false;
         }
         writer.write(upstreams);
