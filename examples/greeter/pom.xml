@@ -15,6 +15,7 @@
 
   <properties>
     <spring-boot.version>4.2.0</spring-boot.version>
+    <logback.version>1.6.6</logback.version>
     <!-- The versions are those of Spring. -->
     <enforcer.skip>true</enforcer.skip>
   </properties>

@@ -4,6 +4,7 @@ package dev.muster.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.testing.Programs;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -101,10 +102,33 @@ final class ArchiveTest {
         }
     }
 
+    @Test
+    void tutorialTakesAServiceThroughACrashALeakAndANewVersion(@TempDir Path directory)
+            throws IOException, InterruptedException {
+        if (!Files.exists(Repository.path("examples/greeter/target/greeter-2.jar"))) {
+            throw Programs.skipped("the service of the tutorial is not built; use the profile applications");
+        }
+        UnpackedArchive sources = UnpackedArchive.in(directory).asSources();
+        try (ConsoleLines console = new ConsoleLines(sources)) {
+            List<String> blocks = Document.of("docs/start.md").blocks("console");
+            blocks.subList(0, blocks.size() - 1).forEach(console::run);
+            console.run("""
+                    $ muster keys create receipt --rate auto
+                    $ muster keys create ticket
+                    $ muster status
+                    $ muster doctor || true
+                    """);
+            console.run(blocks.get(blocks.size() - 1));
+
+            assertThat(console.terminal().replace(directory.toString(), ""))
+                    .doesNotContain("backup", "restore", "hardware", "unreachable", "no members");
+        }
+    }
+
     /** The examples that need three nodes run in the cluster of the tutorial, before its leader is killed. */
     @Test
     void tutorialRunsWithOneNodeAndWithThree() throws IOException {
-        Document tutorial = archive.document("docs/start.md");
+        Document tutorial = archive.document("docs/start-cluster.md");
         List<String> blocks = tutorial.blocks("console");
         int oneNode = indexOf(blocks, "server --dev");
         int threeNodes = indexOf(blocks, "cluster.sh up");

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +33,9 @@ final class ConsoleLines implements AutoCloseable {
     private static final int PORTS_PER_NODE = 3;
 
     private static final int TIMEOUT_SECONDS = 100;
+    /** The leak of the tutorial takes two minutes. */
+    private static final Duration MAX_WAIT = Duration.ofMinutes(4);
+
     private static final String PROMPT = "$ ";
     private static final Pattern NUMBER = Pattern.compile("\\d+([,.]?)");
 
@@ -40,8 +44,13 @@ final class ConsoleLines implements AutoCloseable {
     /** A reader runs it in a terminal of its own, unless it ends with {@code &}. */
     private static final String DEV_NODE = "muster server --dev";
 
-    /** The command that a reader repeats until it shows a change. */
-    private static final String REPEATED = "muster explain ";
+    /** The commands that a reader repeats until they show a change. */
+    private static final Pattern REPEATED = Pattern.compile("muster (explain .*|keeper ps|keeper incidents)");
+
+    /** The lines that change the shell. Each command has a new shell, which runs them again. */
+    private static final Pattern SHELL_STATE = Pattern.compile("(export|umask|cd|\\w+\\(\\)) .*");
+
+    private static final Pattern KILL_AND_WAIT = Pattern.compile("kill %(\\d); wait %\\1");
 
     private final List<Process> jobs = new ArrayList<>();
     private final StringBuilder exports = new StringBuilder();
@@ -75,14 +84,18 @@ final class ConsoleLines implements AutoCloseable {
                 .collect(Collectors.joining("(?s:.*)", "(?m)", ""));
         int before = terminal().length();
         type(line);
-        await().atMost(TIMEOUT_SECONDS, TimeUnit.SECONDS).pollInSameThread().untilAsserted(() -> {
-            String printed = terminal().substring(before);
-            if (line.startsWith(REPEATED)
-                    && !Pattern.compile(expected).matcher(printed).find()) {
-                type(line);
-            }
-            assertThat(printed).as(line).containsPattern(expected);
-        });
+        await().atMost(MAX_WAIT)
+                .pollInterval(Duration.ofSeconds(REPEATED.matcher(line).matches() ? 1 : 0)
+                        .plusMillis(100))
+                .pollInSameThread()
+                .untilAsserted(() -> {
+                    String printed = terminal().substring(before);
+                    if (REPEATED.matcher(line).matches()
+                            && !Pattern.compile(expected).matcher(printed).find()) {
+                        type(line);
+                    }
+                    assertThat(printed).as(line).containsPattern(expected);
+                });
     }
 
     /** Does what an interactive shell does with a line. */
@@ -90,8 +103,15 @@ final class ConsoleLines implements AutoCloseable {
         String command = replacePorts(line)
                 .replace(DEV_NODE, DEV_NODE + " --listen=127.0.0.1:" + basePort)
                 .replace("cluster.sh up", "cluster.sh up --base-port " + basePort);
-        if (line.startsWith("export ")) {
+        Matcher killAndWait = KILL_AND_WAIT.matcher(line);
+        if (SHELL_STATE.matcher(line).matches()) {
             exports.append(command).append('\n');
+        } else if (killAndWait.matches()) {
+            Process job = job(Integer.parseInt(killAndWait.group(1)));
+            job.destroy();
+            job.onExit().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+        } else if (REPEATED.matcher(line).matches()) {
+            bash(command + " || true");
         } else if (line.endsWith(" &") || line.endsWith(DEV_NODE)) {
             jobs.add(start("exec " + command.replaceFirst(" &$", "")));
         } else {
@@ -140,7 +160,7 @@ final class ConsoleLines implements AutoCloseable {
     }
 
     /** Returns what all commands have printed so far. */
-    private String terminal() {
+    String terminal() {
         return Repository.read(terminal);
     }
 
@@ -183,6 +203,8 @@ final class ConsoleLines implements AutoCloseable {
     public void close() {
         boolean interrupted = Thread.interrupted();
         try {
+            // Units would outlive a killed keeper.
+            jobs.stream().flatMap(Process::descendants).forEach(ProcessHandle::destroyForcibly);
             jobs.forEach(Process::destroyForcibly);
             if (hasCluster()) {
                 bash("bin/cluster.sh down");

@@ -62,6 +62,18 @@ record UnpackedArchive(Path folder, Path home) {
         return new UnpackedArchive(list(home, "muster-.*").get(0), home);
     }
 
+    /** Adds what the first part of the tutorial uses of the sources, and of a machine on which they were built. */
+    UnpackedArchive asSources() throws IOException {
+        Files.createSymbolicLink(folder.resolve("deploy"), folder.resolve("bin"));
+        Files.createSymbolicLink(folder.resolve("examples"), Repository.path("examples"));
+        Path programs = home.resolve("programs");
+        Files.createSymbolicLink(programs.resolve("java"), home.resolve("jre/bin/java"));
+        for (String program : List.of("cp", "sed")) {
+            Files.createSymbolicLink(programs.resolve(program), Programs.find(program));
+        }
+        return this;
+    }
+
     /** Reads a document of the archive. */
     Document document(String name) {
         return Document.of(folder.resolve(name));
