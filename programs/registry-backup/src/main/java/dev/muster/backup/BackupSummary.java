@@ -73,7 +73,10 @@ public record BackupSummary(
                 .toList();
     }
 
-    /** Whether keyspaces that are created after a restore of this backup begin closed if their numbers contain no epoch id. */
+    /**
+     * Whether, after a restore of this backup, a new keyspace refuses to issue numbers until an operator resumes it. That does not apply
+     * to keyspaces whose numbers contain the epoch id, because they cannot repeat a number.
+     */
     public boolean closesNewKeyspaces() {
         return featureLevel >= Keyspaces.FEATURE_LEVEL;
     }

@@ -39,7 +39,7 @@ public final class OrderedMap<K extends Comparable<K>, V> {
     /** The tree of all entries, except that the entry of {@link #lastKey} may be missing or have an older value. */
     private final @Nullable Node<K, V> tree;
 
-    /** The key that was put last; null if the tree is complete. */
+    /** The key that was put last; null if {@link #tree} contains all entries. */
     private final @Nullable K lastKey;
 
     private final @Nullable V lastValue;

@@ -21,7 +21,7 @@ import dev.muster.server.raft.gossip.PingReply;
 import dev.muster.server.raft.leader.GroupAdmin;
 import dev.muster.server.raft.log.WriteGate;
 import dev.muster.server.raft.replication.CommitStall;
-import dev.muster.server.raft.transport.PingTopic;
+import dev.muster.server.raft.transport.PingRequestType;
 import dev.muster.server.replica.Failures;
 import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.Peer;
@@ -256,7 +256,7 @@ public final class RaftReplica implements Replica {
      * Sets the source of the status that this node returns to the pings of other members. The supplier must not block.
      */
     public void answerPingsWith(Supplier<StatusResponse> health) {
-        parts.port().answerPings(PingTopic.HEALTH, content -> health.get().toByteArray());
+        parts.port().answerPings(PingRequestType.HEALTH, content -> health.get().toByteArray());
     }
 
     /**

@@ -14,7 +14,7 @@ import dev.muster.server.raft.gossip.RaftPortPinger;
 import dev.muster.server.raft.transport.PeerConnector;
 import dev.muster.server.raft.transport.PeerSecurity;
 import dev.muster.server.raft.transport.PeerServer;
-import dev.muster.server.raft.transport.PingTopic;
+import dev.muster.server.raft.transport.PingRequestType;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.Replicas;
@@ -186,7 +186,7 @@ final class PeerMonitorTest {
     @Test
     void healthInPingsReplacesStatusCallsUntilAnotherCallFails() {
         raftPort.answerPings(
-                PingTopic.HEALTH,
+                PingRequestType.HEALTH,
                 content -> StatusResponse.newBuilder()
                         .setNode("n2")
                         .setReady(true)

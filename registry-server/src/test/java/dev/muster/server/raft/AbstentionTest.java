@@ -11,7 +11,7 @@ import dev.muster.server.raft.transport.PeerConnector;
 import dev.muster.server.raft.transport.PeerLink;
 import dev.muster.server.raft.transport.PeerLinkFactory;
 import dev.muster.server.raft.transport.PeerSecurity;
-import dev.muster.server.raft.transport.PingTopic;
+import dev.muster.server.raft.transport.PingRequestType;
 import dev.muster.server.replica.Peer;
 import java.nio.file.Path;
 import java.util.List;
@@ -61,7 +61,7 @@ final class AbstentionTest {
     void requestWithoutATermIsFollowed() throws Exception {
         try (PeerLink leader = new PeerLink(
                 PeerLinkFactory.parseAddress(follower.raftAddress()), connector, Hang.MILLIS, Hang.MILLIS)) {
-            assertThat(leader.ping(PingTopic.ABSTAIN, new byte[0])).isPresent();
+            assertThat(leader.ping(PingRequestType.ABSTAIN, new byte[0])).isPresent();
         }
         assertThat(requestVote()).hasMessageContaining("leaves the election to the others");
     }

@@ -15,7 +15,7 @@ import dev.muster.server.http.Routers;
 import dev.muster.server.raft.transport.PeerConnector;
 import dev.muster.server.raft.transport.PeerLink;
 import dev.muster.server.raft.transport.PeerServer;
-import dev.muster.server.raft.transport.PingTopic;
+import dev.muster.server.raft.transport.PingRequestType;
 import dev.muster.server.rpc.FileDescriptorShare;
 import dev.muster.tls.TlsCredentials;
 import dev.muster.tls.TlsFiles;
@@ -207,16 +207,16 @@ final class CertificateGuardTest {
     void raftPortServesNeitherAnOpenNorAResumedConnectionAfterTheExpiry() throws IOException {
         AtomicReference<TlsCredentials> files = new AtomicReference<>(credentials("short"));
         try (PeerLink link = link(files::get)) {
-            link.ping(PingTopic.HEALTH, new byte[0]);
+            link.ping(PingRequestType.HEALTH, new byte[0]);
 
             now = expiry.plusMillis(1);
 
-            assertThatThrownBy(() -> link.ping(PingTopic.HEALTH, new byte[0]), "open")
+            assertThatThrownBy(() -> link.ping(PingRequestType.HEALTH, new byte[0]), "open")
                     .isInstanceOf(IOException.class);
-            assertThatThrownBy(() -> link.ping(PingTopic.HEALTH, new byte[0]), "resumed")
+            assertThatThrownBy(() -> link.ping(PingRequestType.HEALTH, new byte[0]), "resumed")
                     .isInstanceOf(IOException.class);
             files.set(credentials("n1"));
-            assertThat(link.ping(PingTopic.HEALTH, new byte[0])).isEmpty();
+            assertThat(link.ping(PingRequestType.HEALTH, new byte[0])).isEmpty();
         }
     }
 
@@ -226,7 +226,8 @@ final class CertificateGuardTest {
         ManagedChannel channel = channel(() -> expired);
         try (PeerLink link = link(() -> expired)) {
             assertThat(servedAs(expired.context(), "TLSv1.3")).isEmpty();
-            assertThatThrownBy(() -> link.ping(PingTopic.HEALTH, new byte[0])).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> link.ping(PingRequestType.HEALTH, new byte[0]))
+                    .isInstanceOf(IOException.class);
             assertThatThrownBy(() -> HealthGrpc.newBlockingStub(channel).check(HealthCheckRequest.getDefaultInstance()))
                     .isInstanceOf(StatusRuntimeException.class);
         } finally {

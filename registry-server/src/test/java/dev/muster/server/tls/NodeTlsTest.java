@@ -11,7 +11,7 @@ import dev.muster.server.peer.PeerCalls;
 import dev.muster.server.raft.transport.PeerConnector;
 import dev.muster.server.raft.transport.PeerLink;
 import dev.muster.server.raft.transport.PeerServer;
-import dev.muster.server.raft.transport.PingTopic;
+import dev.muster.server.raft.transport.PingRequestType;
 import dev.muster.tls.TlsCredentials;
 import dev.muster.tls.TlsFiles;
 import dev.muster.tls.authority.Subject;
@@ -237,7 +237,7 @@ final class NodeTlsTest {
         void ping(NodeTls from) throws IOException {
             try (PeerLink link =
                     new PeerLink(raft.address(), new PeerConnector(from.raftPort()), TIMEOUT_MILLIS, TIMEOUT_MILLIS)) {
-                link.ping(PingTopic.HEALTH, new byte[0]);
+                link.ping(PingRequestType.HEALTH, new byte[0]);
             }
         }
 

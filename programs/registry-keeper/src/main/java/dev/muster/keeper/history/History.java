@@ -103,7 +103,8 @@ public record History(List<Release> releases, String last) {
     }
 
     /**
-     * Records that a rollback to this release begins. If the release is good, the good releases above it are withdrawn.
+     * Records that a rollback to this release begins. If the release is good, the newer good releases are marked as withdrawn, so
+     * that the next rollback does not return to them.
      */
     History returningTo(String id) {
         boolean isInStack = find(id).filter(Release::isGood).isPresent();

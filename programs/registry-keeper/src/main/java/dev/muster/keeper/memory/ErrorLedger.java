@@ -52,9 +52,9 @@ final class ErrorLedger {
     private @Nullable ProcessId jvm;
     private ErrorCounts counts;
     private LogPosition position;
-    private WatchMark mark;
+    private ReportedErrorPosition mark;
 
-    ErrorLedger(WatchMark mark, InstantSource clock, LongSupplier millis) {
+    ErrorLedger(ReportedErrorPosition mark, InstantSource clock, LongSupplier millis) {
         this.clock = clock;
         this.millis = millis;
         this.mark = mark;
@@ -199,12 +199,12 @@ final class ErrorLedger {
     }
 
     /**
-     * Advances the {@link WatchMark}, from which the next keeper resumes, unless confirmed errors are still unreported.
+     * Advances the {@link ReportedErrorPosition}, from which the next keeper resumes, unless confirmed errors are still unreported.
      * The mark must never cover an error that {@link #take} would not return yet, because that error would be lost.
      */
     private void advanceMark() {
         if (confirmed.isEmpty()) {
-            mark = new WatchMark(counts, jvm, Map.copyOf(uncounted), position);
+            mark = new ReportedErrorPosition(counts, jvm, Map.copyOf(uncounted), position);
         }
     }
 

@@ -102,7 +102,12 @@ public final class MemoryWatch implements AutoCloseable {
      * @param clock the clock for the times in reports
      */
     public static MemoryWatch start(
-            Processes processes, ProcessId root, Path log, WatchMark mark, boolean early, InstantSource clock) {
+            Processes processes,
+            ProcessId root,
+            Path log,
+            ReportedErrorPosition mark,
+            boolean early,
+            InstantSource clock) {
         long origin = System.nanoTime();
         LongSupplier millis = () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - origin);
         ErrorLedger ledger = new ErrorLedger(mark, clock, millis);

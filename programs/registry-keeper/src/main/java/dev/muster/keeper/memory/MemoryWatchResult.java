@@ -11,4 +11,5 @@ import java.util.List;
  * @param mark the point from which a later watch continues without repeating these errors
  * @param sizesRefused whether the JVM did not start because of its size options; only at an exit
  */
-public record MemoryWatchResult(JvmFacts jvm, List<MemoryError> errors, WatchMark mark, boolean sizesRefused) {}
+public record MemoryWatchResult(
+        JvmFacts jvm, List<MemoryError> errors, ReportedErrorPosition mark, boolean sizesRefused) {}

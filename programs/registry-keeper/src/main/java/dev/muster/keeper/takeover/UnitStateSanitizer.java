@@ -8,7 +8,7 @@ import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.RunningManifest;
 import dev.muster.keeper.memory.LogPosition;
 import dev.muster.keeper.memory.MemoryOption;
-import dev.muster.keeper.memory.WatchMark;
+import dev.muster.keeper.memory.ReportedErrorPosition;
 import dev.muster.keeper.process.PidFile;
 import dev.muster.keeper.process.ProcessId;
 import dev.muster.keeper.unit.healing.MemoryRecord;
@@ -190,7 +190,7 @@ final class UnitStateSanitizer {
                     phase,
                     source,
                     Map.of(),
-                    WatchMark.NONE,
+                    ReportedErrorPosition.NONE,
                     null,
                     PidFile.Launch.UNKNOWN,
                     null,
@@ -222,9 +222,9 @@ final class UnitStateSanitizer {
                 null);
     }
 
-    private WatchMark mark(WatchMark stored) {
+    private ReportedErrorPosition mark(ReportedErrorPosition stored) {
         ProcessId jvm = stored.jvm();
-        return new WatchMark(
+        return new ReportedErrorPosition(
                 requireNonNull(stored.counts()),
                 jvm == null || processes.owns(jvm) ? jvm : ENDED,
                 Map.copyOf(stored.uncounted()),

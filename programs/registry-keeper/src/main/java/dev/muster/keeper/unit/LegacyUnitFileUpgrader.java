@@ -3,7 +3,7 @@ package dev.muster.keeper.unit;
 
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.memory.ErrorCounts;
-import dev.muster.keeper.memory.WatchMark;
+import dev.muster.keeper.memory.ReportedErrorPosition;
 import dev.muster.keeper.process.PidFile;
 import dev.muster.keeper.process.ProcessId;
 import dev.muster.keeper.unit.context.KeeperContext;
@@ -71,7 +71,7 @@ final class LegacyUnitFileUpgrader {
                 phase,
                 manifest.source(),
                 stored.memory().sizes(),
-                WatchMark.adopted(reported, context.log(manifest.unit(), process.slot())),
+                ReportedErrorPosition.adopted(reported, context.log(manifest.unit(), process.slot())),
                 null,
                 launch,
                 null,

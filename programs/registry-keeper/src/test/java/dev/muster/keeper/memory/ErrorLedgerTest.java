@@ -20,14 +20,14 @@ final class ErrorLedgerTest {
     private static final String ERROR = "java.lang.OutOfMemoryError: Java heap space";
 
     private long millis;
-    private ErrorLedger ledger = ledger(WatchMark.NONE);
+    private ErrorLedger ledger = ledger(ReportedErrorPosition.NONE);
 
     @Test
     void errorFromTheLogIsNotRepeatedByTheCountersOfALaterWatch() {
         log();
         MemoryWatchResult first = hang();
         assertThat(first.errors()).hasSize(1);
-        ledger = ledger(new Gson().fromJson(new Gson().toJson(first.mark()), WatchMark.class));
+        ledger = ledger(new Gson().fromJson(new Gson().toJson(first.mark()), ReportedErrorPosition.class));
         answer(1, 1);
         assertThat(hang().errors()).isEmpty();
         answer(1, 2);
@@ -37,7 +37,7 @@ final class ErrorLedgerTest {
     @Test
     void countedErrorIsNotRepeatedByItsTrace() {
         answer(1, 1);
-        assertThat(take().mark()).as("the mark before the report").isEqualTo(WatchMark.NONE);
+        assertThat(take().mark()).as("the mark before the report").isEqualTo(ReportedErrorPosition.NONE);
         assertThat(hang().errors()).hasSize(1);
         millis += 1000;
         log();
@@ -48,7 +48,8 @@ final class ErrorLedgerTest {
     void errorThatTheJvmDeniesDoesNotExplainALaterHang() {
         log();
         answer(0, 0);
-        assertThat(hang()).isEqualTo(new MemoryWatchResult(JvmFacts.NONE, List.of(), WatchMark.NONE, false));
+        assertThat(hang())
+                .isEqualTo(new MemoryWatchResult(JvmFacts.NONE, List.of(), ReportedErrorPosition.NONE, false));
     }
 
     @Test
@@ -82,7 +83,7 @@ final class ErrorLedgerTest {
                 .isEqualTo(expected);
     }
 
-    private ErrorLedger ledger(WatchMark mark) {
+    private ErrorLedger ledger(ReportedErrorPosition mark) {
         return new ErrorLedger(mark, InstantSource.fixed(Instant.EPOCH), () -> millis);
     }
 

@@ -63,7 +63,7 @@ final class MemoryWatchTest {
     @Tag("integration")
     void eachKindOfErrorIsSeenThoughTheProgramHidesIt(Path jdk) {
         try (ChildJvm child = ChildJvm.start(jdk, folder, ChildJvm.WATCHED);
-                MemoryWatch watch = watch(child, WatchMark.NONE)) {
+                MemoryWatch watch = watch(child, ReportedErrorPosition.NONE)) {
             for (var request : Map.of("oom", HEAP, "soe", STACK, "threads", THREADS, "array", ARRAY_SIZE)
                     .entrySet()) {
                 assertThat(child.get("/" + request.getKey() + "?caught=true")
@@ -85,7 +85,7 @@ final class MemoryWatchTest {
     @MethodSource("jdks")
     void errorsThatEndTheirThreadAreSeenWithClassAndMethod(Path jdk) {
         try (ChildJvm child = ChildJvm.start(jdk, folder, ChildJvm.WATCHED);
-                MemoryWatch watch = watch(child, WatchMark.NONE)) {
+                MemoryWatch watch = watch(child, ReportedErrorPosition.NONE)) {
             for (var request :
                     Map.of("soe", STACK, "oom", HEAP, "direct", DIRECT).entrySet()) {
                 var unused = child.get("/" + request.getKey());
@@ -106,7 +106,7 @@ final class MemoryWatchTest {
     @MethodSource("jdks")
     void fullMetaspaceIsRecognizedAsTheFirstErrorOfAJvm(Path jdk) {
         try (ChildJvm child = ChildJvm.start(jdk, folder, ChildJvm.WATCHED);
-                MemoryWatch watch = watch(child, WatchMark.NONE)) {
+                MemoryWatch watch = watch(child, ReportedErrorPosition.NONE)) {
             // Loads the classes for a response while there is room for them.
             child.get("/ping").join();
             awaitAnswer(watch);
@@ -119,7 +119,7 @@ final class MemoryWatchTest {
     @Test
     void errorOfAnotherProcessInTheLogIsNotReported() throws IOException {
         try (ChildJvm child = ChildJvm.start(jdks().get(0), folder, ChildJvm.WATCHED);
-                MemoryWatch watch = watch(child, WatchMark.NONE)) {
+                MemoryWatch watch = watch(child, ReportedErrorPosition.NONE)) {
             Files.writeString(
                     child.log(),
                     "java.lang.OutOfMemoryError: Metaspace\n\tat a.B.c(B.java:1)\n",
@@ -138,7 +138,7 @@ final class MemoryWatchTest {
     @MethodSource("jdks")
     void jvmThatWasStartedWithoutOurOptionsIsWatchedAndNothingIsLeftBehind(Path jdk) throws IOException {
         try (ChildJvm child = ChildJvm.start(jdk, folder, ChildJvm.SMALL)) {
-            try (MemoryWatch watch = watch(child, WatchMark.NONE)) {
+            try (MemoryWatch watch = watch(child, ReportedErrorPosition.NONE)) {
                 awaitAnswer(watch);
                 child.get("/soe?caught=true").join();
                 awaitOne(watch, STACK);
@@ -153,10 +153,10 @@ final class MemoryWatchTest {
     void whatHappenedWhileNobodyWatchedIsReportedOnceToTheNextWatch() {
         try (ChildJvm child = ChildJvm.start(jdks().get(0), folder, ChildJvm.WATCHED)) {
             child.get("/soe?caught=true").join();
-            WatchMark reported;
-            try (MemoryWatch first = watch(child, WatchMark.NONE)) {
+            ReportedErrorPosition reported;
+            try (MemoryWatch first = watch(child, ReportedErrorPosition.NONE)) {
                 awaitOne(first, STACK);
-                reported = new Gson().fromJson(new Gson().toJson(first.poll().mark()), WatchMark.class);
+                reported = new Gson().fromJson(new Gson().toJson(first.poll().mark()), ReportedErrorPosition.class);
             }
             errors.clear();
             child.get("/oom?caught=true").join();
@@ -171,7 +171,7 @@ final class MemoryWatchTest {
     @Test
     void stoppedJvmHoldsUpNobodyAndIsSeenAgainWhenItGoesOn() {
         try (ChildJvm child = ChildJvm.start(jdks().get(0), folder, ChildJvm.WATCHED);
-                MemoryWatch watch = watch(child, WatchMark.NONE)) {
+                MemoryWatch watch = watch(child, ReportedErrorPosition.NONE)) {
             awaitAnswer(watch);
             child.pause();
             assertThat(watch.examineHang().errors()).isEmpty();
@@ -186,7 +186,7 @@ final class MemoryWatchTest {
     @Test
     void killedJvmHasNoErrorAndKeepsItsFacts() {
         try (ChildJvm child = ChildJvm.start(jdks().get(0), folder, ChildJvm.WATCHED);
-                MemoryWatch watch = watch(child, WatchMark.NONE)) {
+                MemoryWatch watch = watch(child, ReportedErrorPosition.NONE)) {
             awaitAnswer(watch);
             child.signal("KILL");
             await().until(() -> !child.isAlive());
@@ -243,7 +243,7 @@ final class MemoryWatchTest {
     @MethodSource("jdksOfTrials")
     void timesFromTheErrorToItsReport(Path jdk) throws IOException {
         try (ChildJvm child = ChildJvm.start(jdk, folder, ChildJvm.WATCHED);
-                MemoryWatch watch = watch(child, WatchMark.NONE)) {
+                MemoryWatch watch = watch(child, ReportedErrorPosition.NONE)) {
             awaitAnswer(watch);
             Map<String, MemoryErrorKind> requests =
                     new TreeMap<>(Map.of("oom", HEAP, "soe", STACK, "metaspace", METASPACE, "direct", DIRECT));
@@ -277,7 +277,7 @@ final class MemoryWatchTest {
             options.add(collector);
             errors.clear();
             try (ChildJvm child = ChildJvm.start(jdk, folder, options);
-                    MemoryWatch watch = watch(child, WatchMark.NONE)) {
+                    MemoryWatch watch = watch(child, ReportedErrorPosition.NONE)) {
                 awaitAnswer(watch);
                 var unused = child.get("/oom-forever");
                 await().atMost(TIMEOUT.multipliedBy(5)).until(() -> collect(watch) >= reports);
@@ -303,7 +303,7 @@ final class MemoryWatchTest {
         assertThat(sorted[sorted.length - 1]).isLessThan(TIMEOUT.toMillis());
     }
 
-    private MemoryWatch watch(ChildJvm child, WatchMark reported) {
+    private MemoryWatch watch(ChildJvm child, ReportedErrorPosition reported) {
         return MemoryWatch.start(
                 new Processes(), child.process(), child.log(), reported, false, InstantSource.system());
     }

@@ -34,7 +34,7 @@ final class WatchedScript implements AutoCloseable {
         }
         Path log =
                 Files.writeString(folder.resolve("log"), "Terminating due to java.lang.OutOfMemoryError: Metaspace\n");
-        WatchMark mark = WatchMark.atEndOf(log);
+        ReportedErrorPosition mark = ReportedErrorPosition.atEndOf(log);
         ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", "read start; " + script)
                 .directory(folder.toFile())
                 .redirectErrorStream(true)

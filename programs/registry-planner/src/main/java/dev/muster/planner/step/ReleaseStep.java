@@ -3,7 +3,7 @@ package dev.muster.planner.step;
 
 import java.util.List;
 
-/** Prepares or completes a command for one service. */
+/** A step before or after the deployment, rollback or removal of a service, such as taking its lock. */
 public sealed interface ReleaseStep extends Change {
     /** Takes a lock, and holds it until the command ends. */
     record Lock(String name) implements ReleaseStep {

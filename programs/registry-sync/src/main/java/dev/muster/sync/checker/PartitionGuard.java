@@ -30,7 +30,7 @@ final class PartitionGuard {
      */
     private static final long NO_ANSWER_MILLIS = 1_000;
 
-    /** The hosts of this checker, each counted once per check for which this is the first checker. */
+    /** For each probed host, the number of its checks for which this checker is primarily responsible. */
     private final Multiset<String> hosts = HashMultiset.create();
     /** When each host fell silent, the earliest first. A host counts for {@link #HOLD_MILLIS}. */
     private final Map<String, Long> silent = new LinkedHashMap<>();

@@ -40,7 +40,7 @@ final class DeclarationReader {
     }
 
     /** Returns the instance, or reports its problems. {@code namespace} applies if it names none. */
-    Optional<Declaration> read(Owner owner, String namespace) {
+    Optional<ServiceFileInstance> read(Owner owner, String namespace) {
         int earlierProblems = problems.count();
         InstanceKey key = InstanceKey.of(
                 item.get("namespace", namespace, DeclarationReader::namespace),
@@ -65,7 +65,7 @@ final class DeclarationReader {
             InstanceValidator.problem(instance).ifPresent(this::reportRefusal);
         }
         return problems.count() == earlierProblems
-                ? Optional.of(new Declaration(new PackedInstance(instance), item.has("weight")))
+                ? Optional.of(new ServiceFileInstance(new PackedInstance(instance), item.has("weight")))
                 : Optional.empty();
     }
 

@@ -162,7 +162,7 @@ public final class Export {
         }
         item.put("endpoints", endpoints);
         item.put("metadata", metadata);
-        Declaration.check(instance).ifPresent(check -> item.put("check", check.fields()));
+        ServiceFileInstance.check(instance).ifPresent(check -> item.put("check", check.fields()));
         if (!item.containsKey("check") && instance.metadata().containsKey(Check.METADATA_KEY)) {
             warnings.accept(instance.key() + ": its check is left out, because it is invalid");
         }

@@ -41,7 +41,7 @@ public final class InstanceFiles {
 
     private final String callersNamespace;
     private final Set<Owner> owners = new HashSet<>();
-    private final List<Declaration> declarations = new ArrayList<>();
+    private final List<ServiceFileInstance> declarations = new ArrayList<>();
     private final Map<InstanceKey, String> places = new HashMap<>();
     private final List<ProblemCollector> problemsOfFiles = new ArrayList<>();
     private final Set<Path> visited = new HashSet<>();
@@ -188,7 +188,7 @@ public final class InstanceFiles {
         top.reportUnknownKeys();
     }
 
-    private void declare(String name, Section item, Declaration declaration) {
+    private void declare(String name, Section item, ServiceFileInstance declaration) {
         InstanceKey key = declaration.key();
         String first = places.putIfAbsent(key, name + ":" + item.lineOf("id"));
         if (first == null) {

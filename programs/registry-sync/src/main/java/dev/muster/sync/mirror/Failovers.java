@@ -141,7 +141,7 @@ final class Failovers {
         int own = countOwn(service, listed);
         if (own < rule.get().below()) {
             returns.remove(service);
-            return Offer.choose(
+            return SiteContribution.choose(
                     offers(service, listed, now).toList(), own, rule.get().below());
         }
         List<String> used = sitesIn(listed);
@@ -192,7 +192,7 @@ final class Failovers {
         returns.clear();
     }
 
-    private Stream<Offer> offers(ServiceName service, List<ServiceInstance> listed, long now) {
+    private Stream<SiteContribution> offers(ServiceName service, List<ServiceInstance> listed, long now) {
         List<ServiceInstance> own = listed.stream()
                 .filter(instance -> !InstanceCopier.isCopy(instance))
                 .toList();

@@ -197,7 +197,7 @@ final class SiteCopyPolicy {
     }
 
     /** Returns what the site can contribute to the local service of the same name, which has these own instances. */
-    Offer offer(ServiceName service, List<ServiceInstance> own, long now) {
+    SiteContribution offer(ServiceName service, List<ServiceInstance> own, long now) {
         Set<String> taken = own.stream().map(ServiceInstance::id).collect(Collectors.toSet());
         List<ServiceInstance> usable = remote.takingRequests(service, wanted(service, now)).stream()
                 .filter(remote.duplicates(own).negate())
@@ -205,7 +205,8 @@ final class SiteCopyPolicy {
                 .filter(copy -> !taken.contains(copy.id())
                         && InstanceValidator.problem(copy).isEmpty())
                 .toList();
-        return new Offer(site.name(), phase(service, now) != Phase.KEPT || remote.servesWithoutContact(), usable);
+        return new SiteContribution(
+                site.name(), phase(service, now) != Phase.KEPT || remote.servesWithoutContact(), usable);
     }
 
     /** Returns why a local service that still has too few instances has lost its failover copies from this site. */

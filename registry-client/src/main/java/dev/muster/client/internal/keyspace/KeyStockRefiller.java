@@ -41,7 +41,7 @@ final class KeyStockRefiller {
 
     private final String name;
     private final EventLoop loop;
-    private final KeyContext context;
+    private final KeyspaceComponents context;
     private final KeySetRequests requests;
     private final KeyStock stock;
     private final KeySetSizing sessionSizing = new KeySetSizing();
@@ -66,7 +66,7 @@ final class KeyStockRefiller {
     /** Completes when the last request in the session is answered, and its set is in the stock. */
     private CompletableFuture<?> sessionRequest = CompletableFuture.completedFuture(null);
 
-    KeyStockRefiller(String name, @Nullable Duration reserve, KeyStock stock, KeyContext context) {
+    KeyStockRefiller(String name, @Nullable Duration reserve, KeyStock stock, KeyspaceComponents context) {
         this.name = name;
         this.stock = stock;
         this.loop = context.loop();

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class OpenKeyspaces implements HomeCluster.Listener {
     private static final Duration MAX_RESERVE = Duration.ofDays(1);
 
-    private final KeyContext context;
+    private final KeyspaceComponents context;
     private final ConcurrentMap<Id, PrefetchedKeys> open = new ConcurrentHashMap<>();
 
     private record Id(String name, @Nullable Duration reserve) {}
@@ -30,7 +30,7 @@ public final class OpenKeyspaces implements HomeCluster.Listener {
             Supplier<ConnectionComponents> connections,
             Duration timeout) {
         LeaderSilenceTracker contact = new LeaderSilenceTracker(loop, session);
-        context = new KeyContext(
+        context = new KeyspaceComponents(
                 loop,
                 blocking,
                 session,

@@ -39,7 +39,7 @@ public final class PrefetchedKeys implements Keyspace, SessionListener, Resumabl
     static final Duration REVIEW_DELAY = Duration.ofMillis(500);
 
     private final String name;
-    private final KeyContext context;
+    private final KeyspaceComponents context;
     private final RestartingLoop loop;
     private final boolean prefetches;
     private final KeyStock stock = new KeyStock();
@@ -51,7 +51,8 @@ public final class PrefetchedKeys implements Keyspace, SessionListener, Resumabl
     private volatile boolean isReviewDue;
     private volatile boolean closed;
 
-    PrefetchedKeys(String name, @Nullable Duration reserve, KeyContext context, Consumer<PrefetchedKeys> onClose) {
+    PrefetchedKeys(
+            String name, @Nullable Duration reserve, KeyspaceComponents context, Consumer<PrefetchedKeys> onClose) {
         this.name = name;
         this.context = context;
         this.loop = context.loop();

@@ -67,7 +67,10 @@ public final class RoutingTimeouts {
      * minimum age of a connection before it is replaced to reach another node at the same address.
      */
     public static final Duration STORM_PATIENCE = Duration.ofSeconds(6);
-    /** The bounds of the random time for which a session stays at its node after a storm. A slow keep-alive restarts that time. */
+    /**
+     * The bounds of the random time for which a session stays at its node after many clients have reconnected at once. A slow keep-alive
+     * restarts that time.
+     */
     public static final Duration MIN_STAY = Duration.ofSeconds(15);
 
     public static final Duration MAX_STAY = Duration.ofSeconds(75);

@@ -10,7 +10,7 @@ import dev.muster.server.raft.leader.MemberReplies;
 import dev.muster.server.raft.timeout.CongestionDetector;
 import dev.muster.server.raft.timeout.HeartbeatTimes;
 import dev.muster.server.raft.transport.PeerServer;
-import dev.muster.server.raft.transport.PingTopic;
+import dev.muster.server.raft.transport.PingRequestType;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.ReplicaListener;
 import java.time.Duration;
@@ -40,18 +40,18 @@ public record PeerObservationExchange(
             ElectionTurns turns,
             Runnable abstain,
             ReplicaListener listener) {
-        port.answerPings(PingTopic.ABSTAIN, content -> {
+        port.answerPings(PingRequestType.ABSTAIN, content -> {
             if (content.length == 0 || concernsCurrentTerm(content)) {
                 abstain.run();
             }
             return new byte[0];
         });
-        port.answerPings(PingTopic.TURN, content -> {
+        port.answerPings(PingRequestType.TURN, content -> {
             boolean isGranted = concernsCurrentTerm(content) && turns.grantTurn();
             return new byte[isGranted ? 0 : 1];
         });
-        port.answerPings(PingTopic.VIEW, content -> own(silence).toByteArray());
-        port.answerPings(PingTopic.CONGESTION, content -> {
+        port.answerPings(PingRequestType.VIEW, content -> own(silence).toByteArray());
+        port.answerPings(PingRequestType.CONGESTION, content -> {
             if (content.length == 0) {
                 congestion.onNotice();
             } else {
@@ -59,11 +59,11 @@ public record PeerObservationExchange(
             }
             return new byte[0];
         });
-        port.answerPings(PingTopic.PORT_COMPLAINT, content -> {
+        port.answerPings(PingRequestType.PORT_COMPLAINT, content -> {
             listener.onPortComplaint(PortComplaint.parseFrom(content));
             return new byte[0];
         });
-        port.answerPings(PingTopic.RESTART, content -> {
+        port.answerPings(PingRequestType.RESTART, content -> {
             listener.onRestartNotice(RestartNotice.parseFrom(content));
             return new byte[0];
         });

@@ -8,7 +8,7 @@ import dev.muster.internal.v1.PeerView;
 import dev.muster.internal.v1.PortComplaint;
 import dev.muster.internal.v1.RestartNotice;
 import dev.muster.server.raft.transport.PeerConnector;
-import dev.muster.server.raft.transport.PingTopic;
+import dev.muster.server.raft.transport.PingRequestType;
 import dev.muster.server.replica.Peer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -173,7 +173,7 @@ public final class MemberGossip implements AutoCloseable {
 
     /** Sends a ping that is large enough to fill whole packets. Fails if the member does not answer. */
     public CompletableFuture<?> large(Peer member) {
-        return largePings.ask(member.raftAddress(), PingTopic.LARGE, new byte[LARGE_BYTES], LARGE_TIMEOUT);
+        return largePings.ask(member.raftAddress(), PingRequestType.LARGE, new byte[LARGE_BYTES], LARGE_TIMEOUT);
     }
 
     /**
@@ -181,7 +181,7 @@ public final class MemberGossip implements AutoCloseable {
      * if the member does not answer, or runs an older release that does not know the question.
      */
     public CompletableFuture<Optional<PeerView>> view(Peer member, Duration timeout) {
-        return ports.ask(member.raftAddress(), PingTopic.VIEW, new byte[0], timeout)
+        return ports.ask(member.raftAddress(), PingRequestType.VIEW, new byte[0], timeout)
                 .handle((answer, failure) ->
                         failure == null ? answer.flatMap(MemberGossip::parseView) : Optional.empty());
     }
@@ -191,7 +191,7 @@ public final class MemberGossip implements AutoCloseable {
      * split vote. Completes with false only if the member answers that an election has already begun.
      */
     public CompletableFuture<Boolean> claimTurn(Peer member, long term, Duration timeout) {
-        return ports.ask(member.raftAddress(), PingTopic.TURN, Longs.toByteArray(term), timeout)
+        return ports.ask(member.raftAddress(), PingRequestType.TURN, Longs.toByteArray(term), timeout)
                 .handle((answer, failure) -> failure != null || answer.isEmpty() || answer.get().length == 0);
     }
 
@@ -205,27 +205,27 @@ public final class MemberGossip implements AutoCloseable {
 
     /** Asks the member not to stand in the election that ends this term. The request may be lost, or be late. */
     public CompletableFuture<?> askToAbstain(Peer member, long term) {
-        return ports.ask(member.raftAddress(), PingTopic.ABSTAIN, Longs.toByteArray(term), CONGESTION_TIMEOUT);
+        return ports.ask(member.raftAddress(), PingRequestType.ABSTAIN, Longs.toByteArray(term), CONGESTION_TIMEOUT);
     }
 
     public void tellOfCongestion() {
-        tellAll(PingTopic.CONGESTION, new byte[0], CONGESTION_TIMEOUT);
+        tellAll(PingRequestType.CONGESTION, new byte[0], CONGESTION_TIMEOUT);
     }
 
     /** Tells all members that this follower has better links than the leader. See {@code FollowerLinkSurvey}. */
     public void offerBetterLinks() {
-        tellAll(PingTopic.CONGESTION, new byte[] {1}, CONGESTION_TIMEOUT);
+        tellAll(PingRequestType.CONGESTION, new byte[] {1}, CONGESTION_TIMEOUT);
     }
 
     public void tellAll(PortComplaint complaint) {
-        tellAll(PingTopic.PORT_COMPLAINT, complaint.toByteArray(), COMPLAINT_TIMEOUT);
+        tellAll(PingRequestType.PORT_COMPLAINT, complaint.toByteArray(), COMPLAINT_TIMEOUT);
     }
 
     public void tellAll(RestartNotice notice) {
-        tellAll(PingTopic.RESTART, notice.toByteArray(), NOTICE_TIMEOUT);
+        tellAll(PingRequestType.RESTART, notice.toByteArray(), NOTICE_TIMEOUT);
     }
 
-    private void tellAll(PingTopic topic, byte[] content, Duration timeout) {
+    private void tellAll(PingRequestType topic, byte[] content, Duration timeout) {
         for (Peer member : others.get()) {
             var unused = ports.ask(member.raftAddress(), topic, content, timeout);
         }

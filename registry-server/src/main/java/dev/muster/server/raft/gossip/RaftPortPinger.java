@@ -5,7 +5,7 @@ import dev.muster.server.raft.background.BackgroundTasks;
 import dev.muster.server.raft.transport.PeerConnector;
 import dev.muster.server.raft.transport.PeerLink;
 import dev.muster.server.raft.transport.PeerLinkFactory;
-import dev.muster.server.raft.transport.PingTopic;
+import dev.muster.server.raft.transport.PingRequestType;
 import dev.muster.v1.StatusResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -61,7 +61,7 @@ public final class RaftPortPinger implements AutoCloseable {
     }
 
     /** Sends a ping of any topic. The answer is empty if the node does not know the topic. */
-    CompletableFuture<Optional<byte[]>> ask(String address, PingTopic topic, byte[] content, Duration timeout) {
+    CompletableFuture<Optional<byte[]>> ask(String address, PingRequestType topic, byte[] content, Duration timeout) {
         return run(() -> exchange(PeerLinkFactory.parseAddress(address), topic, content, (int) timeout.toMillis()));
     }
 
@@ -86,8 +86,8 @@ public final class RaftPortPinger implements AutoCloseable {
         }
     }
 
-    private Optional<byte[]> exchange(InetSocketAddress address, PingTopic topic, byte[] content, int timeoutMillis)
-            throws IOException {
+    private Optional<byte[]> exchange(
+            InetSocketAddress address, PingRequestType topic, byte[] content, int timeoutMillis) throws IOException {
         try (PeerLink link = new PeerLink(address, connector, timeoutMillis, timeoutMillis)) {
             Optional<byte[]> answer = link.ping(topic, content);
             link.release();
@@ -120,7 +120,7 @@ public final class RaftPortPinger implements AutoCloseable {
 
     private PingReply askHealth(InetSocketAddress address, Duration connectTime) throws IOException {
         long start = System.nanoTime();
-        Optional<byte[]> health = exchange(address, PingTopic.HEALTH, new byte[0], TIMEOUT_MILLIS);
+        Optional<byte[]> health = exchange(address, PingRequestType.HEALTH, new byte[0], TIMEOUT_MILLIS);
         return new PingReply(
                 Duration.ofNanos(Math.max(connectTime.toNanos(), System.nanoTime() - start)),
                 health.isPresent() ? Optional.of(StatusResponse.parseFrom(health.get())) : Optional.empty());

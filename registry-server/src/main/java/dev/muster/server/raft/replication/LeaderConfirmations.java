@@ -222,7 +222,10 @@ public final class LeaderConfirmations {
         return !waiters.isEmpty();
     }
 
-    /** Asks all members if barriers are waiting: a request may have been lost, or the fastest follower may hang. */
+    /**
+     * Asks all members again to confirm the leadership, provided that read barriers are waiting. A request may have been lost, or the
+     * fastest follower may hang.
+     */
     public synchronized void retryRound() {
         if (!waiters.isEmpty()) {
             roundTicket = tickets.get();

@@ -10,7 +10,7 @@ import dev.muster.server.raft.timeout.HeartbeatTimes;
 import dev.muster.server.raft.transport.FrameKind;
 import dev.muster.server.raft.transport.PeerLink;
 import dev.muster.server.raft.transport.PeerLinkFactory;
-import dev.muster.server.raft.transport.PingTopic;
+import dev.muster.server.raft.transport.PingRequestType;
 import dev.muster.server.raft.transport.RefusedException;
 import dev.muster.server.task.MessageThrottle;
 import java.io.IOException;
@@ -425,7 +425,7 @@ public final class PeerAppender extends LogAppenderBase {
             return;
         }
         Optional<PeerView> view =
-                heartbeatLink.ping(PingTopic.VIEW, new byte[0]).flatMap(MemberGossip::parseView);
+                heartbeatLink.ping(PingRequestType.VIEW, new byte[0]).flatMap(MemberGossip::parseView);
         if (view.isPresent() && flow.onAnswer(view.get())) {
             entryLink.replace();
             if (warnings.isDue("dead connection")) {

@@ -91,7 +91,7 @@ public final class PeerLink implements Closeable {
     }
 
     /** Waits until the peer answers a ping. Every release answers it. Empty if the peer does not know the topic. */
-    public Optional<byte[]> ping(PingTopic topic, byte[] content) throws IOException {
+    public Optional<byte[]> ping(PingRequestType topic, byte[] content) throws IOException {
         Connection current = connected();
         try {
             current.socket().setSoTimeout(replyMillis.getAsInt());

@@ -52,7 +52,7 @@ public final class PeerServer implements Closeable {
     private final PeerSecurity security;
     private final Handler handler;
     private final Set<AcceptedSocket> connections = ConcurrentHashMap.newKeySet();
-    private final Map<PingTopic, PingHandler> pings = new ConcurrentHashMap<>();
+    private final Map<PingRequestType, PingHandler> pings = new ConcurrentHashMap<>();
     /** Reuses threads, because each other node regularly tries a new connection. */
     private final ExecutorService readers = Executors.newCachedThreadPool(task -> thread("muster-peer", task));
 
@@ -85,7 +85,7 @@ public final class PeerServer implements Closeable {
     }
 
     /** Answers the pings of this topic from now on. */
-    public void answerPings(PingTopic topic, PingHandler answers) {
+    public void answerPings(PingRequestType topic, PingHandler answers) {
         pings.put(topic, answers);
     }
 
@@ -162,7 +162,7 @@ public final class PeerServer implements Closeable {
     }
 
     private void answerPing(Connection connection, Frame ping) throws IOException {
-        for (Map.Entry<PingTopic, PingHandler> known : pings.entrySet()) {
+        for (Map.Entry<PingRequestType, PingHandler> known : pings.entrySet()) {
             if (known.getKey().matches(ping)) {
                 byte[] answer = known.getValue().answer(known.getKey().content(ping));
                 connection.write(new Frame(FrameKind.HEALTH, ByteString.copyFrom(answer)));

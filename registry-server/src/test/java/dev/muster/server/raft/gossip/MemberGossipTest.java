@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.muster.server.raft.transport.PeerConnector;
 import dev.muster.server.raft.transport.PeerSecurity;
 import dev.muster.server.raft.transport.PeerServer;
-import dev.muster.server.raft.transport.PingTopic;
+import dev.muster.server.raft.transport.PingRequestType;
 import dev.muster.server.replica.Peer;
 import dev.muster.v1.StatusResponse;
 import java.io.IOException;
@@ -39,7 +39,7 @@ final class MemberGossipTest {
                 ServerSocket firewall = new ServerSocket(0, 50, LOOPBACK);
                 PeerConnector connector = new PeerConnector(PeerSecurity.PLAINTEXT)) {
             port.answerPings(
-                    PingTopic.HEALTH,
+                    PingRequestType.HEALTH,
                     content -> StatusResponse.newBuilder()
                             .setDiskMillis(diskMillis.get())
                             .build()

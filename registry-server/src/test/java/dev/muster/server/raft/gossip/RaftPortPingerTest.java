@@ -18,7 +18,7 @@ import dev.muster.server.raft.timeout.FailoverTimings;
 import dev.muster.server.raft.transport.PeerConnector;
 import dev.muster.server.raft.transport.PeerSecurity;
 import dev.muster.server.raft.transport.PeerServer;
-import dev.muster.server.raft.transport.PingTopic;
+import dev.muster.server.raft.transport.PingRequestType;
 import dev.muster.server.storage.DataFolder;
 import dev.muster.v1.StatusResponse;
 import java.io.IOException;
@@ -71,7 +71,7 @@ final class RaftPortPingerTest {
                 assertThat(ports.connectAndPing(address).join().health()).isEmpty();
                 StatusResponse health =
                         StatusResponse.newBuilder().setDiskMillis(3).build();
-                server.answerPings(PingTopic.HEALTH, content -> health.toByteArray());
+                server.answerPings(PingRequestType.HEALTH, content -> health.toByteArray());
                 assertThat(ports.ping(address).join().health()).contains(health);
             }
             // A ping that is sent before the pinger has noticed the end of its connection fails in another way.

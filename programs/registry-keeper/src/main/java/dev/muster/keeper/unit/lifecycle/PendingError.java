@@ -3,7 +3,7 @@ package dev.muster.keeper.unit.lifecycle;
 
 import dev.muster.keeper.memory.MemoryError;
 import dev.muster.keeper.memory.MemoryErrorKind;
-import dev.muster.keeper.memory.WatchMark;
+import dev.muster.keeper.memory.ReportedErrorPosition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -24,10 +24,10 @@ public final class PendingError {
     private @Nullable MemoryError error;
     private @Nullable MemoryError refused;
     private Instant since = Instant.EPOCH;
-    private WatchMark handled;
-    private WatchMark seen;
+    private ReportedErrorPosition handled;
+    private ReportedErrorPosition seen;
 
-    PendingError(WatchMark handled) {
+    PendingError(ReportedErrorPosition handled) {
         this.handled = handled;
         this.seen = handled;
     }
@@ -35,11 +35,11 @@ public final class PendingError {
     /**
      * The watch position to persist. A keeper that resumes from it finds the pending error again, but no handled one.
      */
-    public WatchMark mark() {
+    public ReportedErrorPosition mark() {
         return handled;
     }
 
-    void add(List<MemoryError> errors, WatchMark mark, Instant now) {
+    void add(List<MemoryError> errors, ReportedErrorPosition mark, Instant now) {
         for (MemoryError next : errors) {
             if (error == null || seriousness(next) > seriousness(error)) {
                 error = next;

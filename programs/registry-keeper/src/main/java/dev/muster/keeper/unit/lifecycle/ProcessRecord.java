@@ -4,7 +4,7 @@ package dev.muster.keeper.unit.lifecycle;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.memory.LogPosition;
 import dev.muster.keeper.memory.MemoryOption;
-import dev.muster.keeper.memory.WatchMark;
+import dev.muster.keeper.memory.ReportedErrorPosition;
 import dev.muster.keeper.process.PidFile;
 import dev.muster.keeper.process.ProcessId;
 import java.util.Map;
@@ -52,7 +52,7 @@ public record ProcessRecord(
             Phase phase,
             Manifest.Source manifest,
             Map<MemoryOption, Long> sizes,
-            WatchMark mark,
+            ReportedErrorPosition mark,
             @Nullable LogPosition logStart,
             PidFile.Launch launch,
             @Nullable String variables,

@@ -9,8 +9,8 @@ import dev.muster.keeper.memory.LogPosition;
 import dev.muster.keeper.memory.MemoryErrorKind;
 import dev.muster.keeper.memory.MemoryOption;
 import dev.muster.keeper.memory.MemoryWatchResult;
+import dev.muster.keeper.memory.ReportedErrorPosition;
 import dev.muster.keeper.memory.SizeOptions;
-import dev.muster.keeper.memory.WatchMark;
 import dev.muster.keeper.process.Exit;
 import dev.muster.keeper.process.PidFile;
 import dev.muster.keeper.process.ProcessId;
@@ -353,7 +353,7 @@ public final class UnitProcess {
         ports = newPorts;
     }
 
-    public void launching(PidFile.Launch newLaunch, WatchMark mark, String newVariables) {
+    public void launching(PidFile.Launch newLaunch, ReportedErrorPosition mark, String newVariables) {
         variables = newVariables;
         launch = newLaunch;
         logStart = mark.log();

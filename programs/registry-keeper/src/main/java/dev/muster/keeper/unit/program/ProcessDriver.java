@@ -4,7 +4,7 @@ package dev.muster.keeper.unit.program;
 import dev.muster.config.VariableParser;
 import dev.muster.keeper.manifest.PortPlaceholders;
 import dev.muster.keeper.manifest.ProgramFiles;
-import dev.muster.keeper.memory.WatchMark;
+import dev.muster.keeper.memory.ReportedErrorPosition;
 import dev.muster.keeper.process.Exit;
 import dev.muster.keeper.process.Launcher;
 import dev.muster.keeper.process.PidFile;
@@ -112,7 +112,7 @@ public final class ProcessDriver {
         process.launchingWith(ProgramFiles.stamps(process.manifest()));
         process.launching(
                 pidFile.isPresent() ? pidFile.get().beforeLaunch() : PidFile.Launch.UNKNOWN,
-                WatchMark.atEndOf(context.log(process.manifest().unit(), process.slot())),
+                ReportedErrorPosition.atEndOf(context.log(process.manifest().unit(), process.slot())),
                 VariableParser.digest(environment.get().variables()));
     }
 

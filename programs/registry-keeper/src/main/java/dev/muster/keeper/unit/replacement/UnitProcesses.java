@@ -4,7 +4,7 @@ package dev.muster.keeper.unit.replacement;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.OverlapCheck;
 import dev.muster.keeper.memory.MemoryOption;
-import dev.muster.keeper.memory.WatchMark;
+import dev.muster.keeper.memory.ReportedErrorPosition;
 import dev.muster.keeper.process.PidFile;
 import dev.muster.keeper.unit.lifecycle.Action;
 import dev.muster.keeper.unit.lifecycle.Action.Step;
@@ -109,7 +109,7 @@ public final class UnitProcesses {
                     phase,
                     manifest.source(),
                     sizes.apply(manifest),
-                    WatchMark.NONE,
+                    ReportedErrorPosition.NONE,
                     null,
                     PidFile.Launch.UNKNOWN,
                     null,

@@ -12,8 +12,8 @@ import dev.muster.keeper.memory.MemoryError;
 import dev.muster.keeper.memory.MemoryErrorKind;
 import dev.muster.keeper.memory.MemoryOption;
 import dev.muster.keeper.memory.MemoryWatchResult;
+import dev.muster.keeper.memory.ReportedErrorPosition;
 import dev.muster.keeper.memory.SizeOptions;
-import dev.muster.keeper.memory.WatchMark;
 import dev.muster.keeper.process.ProcessId;
 import dev.muster.keeper.unit.deployment.RegistrationPropagation;
 import dev.muster.keeper.unit.lifecycle.Action.Step;
@@ -481,7 +481,7 @@ final class ReplacementTest {
                 Optional.of(new ProcessId("boot", 99, 0)), Optional.of(List.of("-Xmx1g", "-Xmx74m")), Map.of(), "");
         host.machine.observed(
                 host.machine.processes().get(1),
-                new MemoryWatchResult(helper, List.of(), WatchMark.NONE, false),
+                new MemoryWatchResult(helper, List.of(), ReportedErrorPosition.NONE, false),
                 host.now);
         host.run(20);
 

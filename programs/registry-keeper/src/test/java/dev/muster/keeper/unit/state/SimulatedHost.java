@@ -14,7 +14,7 @@ import dev.muster.keeper.memory.MemoryError;
 import dev.muster.keeper.memory.MemoryErrorKind;
 import dev.muster.keeper.memory.MemoryOption;
 import dev.muster.keeper.memory.MemoryWatchResult;
-import dev.muster.keeper.memory.WatchMark;
+import dev.muster.keeper.memory.ReportedErrorPosition;
 import dev.muster.keeper.process.Exit;
 import dev.muster.keeper.process.ProcessId;
 import dev.muster.keeper.unit.deployment.DeploymentOptions;
@@ -238,7 +238,7 @@ final class SimulatedHost {
                     Optional.of(program.options),
                     Map.of(MemoryOption.HEAP, 64L << 20, MemoryOption.STACK, 1L << 20),
                     "");
-            machine.observed(process, new MemoryWatchResult(jvm, errors, WatchMark.NONE, false), now);
+            machine.observed(process, new MemoryWatchResult(jvm, errors, ReportedErrorPosition.NONE, false), now);
         }
     }
 

@@ -4,7 +4,7 @@ package dev.muster.server.raft.transport;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /** What a ping asks or tells. A node that does not know the topic answers with a refusal. */
-public enum PingTopic {
+public enum PingRequestType {
     /** Asks for the part of the status that other members check. */
     HEALTH("health"),
     /** Asks for a {@code PeerView}. */
@@ -30,7 +30,7 @@ public enum PingTopic {
 
     private final String prefix;
 
-    PingTopic(String prefix) {
+    PingRequestType(String prefix) {
         this.prefix = prefix;
     }
 

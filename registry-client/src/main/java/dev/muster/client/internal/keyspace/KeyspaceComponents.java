@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  * The components that all keyspaces of a client share. The session and the connections come from suppliers, because a restart of the
  * event loop replaces them.
  */
-record KeyContext(
+record KeyspaceComponents(
         RestartingLoop loop,
         BlockingCalls blocking,
         Supplier<ClientSession> currentSession,

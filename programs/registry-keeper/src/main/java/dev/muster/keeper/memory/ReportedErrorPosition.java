@@ -14,18 +14,19 @@ import org.jspecify.annotations.Nullable;
  * @param uncounted the numbers of errors that were reported while the JVM's counters were not readable
  * @param log the position in the log
  */
-public record WatchMark(
+public record ReportedErrorPosition(
         ErrorCounts counts, @Nullable ProcessId jvm, Map<MemoryErrorKind, Long> uncounted, LogPosition log) {
     /** The mark at which no error has been reported. Only log output after the start of the watch is examined. */
-    public static final WatchMark NONE = new WatchMark(ErrorCounts.NONE, null, Map.of(), LogPosition.END);
+    public static final ReportedErrorPosition NONE =
+            new ReportedErrorPosition(ErrorCounts.NONE, null, Map.of(), LogPosition.END);
 
     /** The mark for a process that is about to start. */
-    public static WatchMark atEndOf(Path log) {
+    public static ReportedErrorPosition atEndOf(Path log) {
         return adopted(ErrorCounts.NONE, log);
     }
 
     /** The mark for a running process of which only the reported counters are known. */
-    public static WatchMark adopted(ErrorCounts told, Path log) {
-        return new WatchMark(told, null, Map.of(), LogPosition.endOf(log));
+    public static ReportedErrorPosition adopted(ErrorCounts told, Path log) {
+        return new ReportedErrorPosition(told, null, Map.of(), LogPosition.endOf(log));
     }
 }

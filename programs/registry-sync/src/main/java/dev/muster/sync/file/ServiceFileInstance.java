@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param declared the declared values, with owner and check in the metadata
  * @param namesWeight whether the file sets the weight
  */
-record Declaration(PackedInstance declared, boolean namesWeight) implements DeclaredInstance {
+record ServiceFileInstance(PackedInstance declared, boolean namesWeight) implements DeclaredInstance {
     @Override
     public InstanceKey key() {
         return declared.key();

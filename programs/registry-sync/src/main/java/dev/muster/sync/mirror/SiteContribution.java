@@ -13,21 +13,21 @@ import java.util.List;
  *     it
  * @param instances those that take requests, with their keys in the local service
  */
-record Offer(String site, boolean hasContact, List<ServiceInstance> instances) {
+record SiteContribution(String site, boolean hasContact, List<ServiceInstance> instances) {
 
     /**
      * Chooses the copies for a local service that has only {@code own} serving instances and needs {@code below}. Adds
      * all instances of one site after the other, nearest first, until there are enough. A site without contact is
      * probably unreachable for callers too, so it is used only if nothing else serves.
      */
-    static List<ServiceInstance> choose(List<Offer> nearestFirst, int own, int below) {
+    static List<ServiceInstance> choose(List<SiteContribution> nearestFirst, int own, int below) {
         List<ServiceInstance> chosen = fill(nearestFirst, true, below - own);
         return own == 0 && chosen.isEmpty() ? fill(nearestFirst, false, below) : chosen;
     }
 
-    private static List<ServiceInstance> fill(List<Offer> offers, boolean withContact, int missing) {
+    private static List<ServiceInstance> fill(List<SiteContribution> offers, boolean withContact, int missing) {
         List<ServiceInstance> chosen = new ArrayList<>();
-        for (Offer offer : offers) {
+        for (SiteContribution offer : offers) {
             if (chosen.size() < missing && offer.hasContact() == withContact) {
                 chosen.addAll(offer.instances());
             }
