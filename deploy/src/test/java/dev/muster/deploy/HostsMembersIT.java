@@ -63,6 +63,9 @@ final class HostsMembersIT {
         rack.cutPower("gamma");
         othersAreRestartedAtOnce();
         assertThat(succeeds("remove", GAMMA, ALPHA, BETA)).contains("2 nodes serve");
+        // With one user, the script knows only the address of the host, and not the name of its keeper.
+        await().atMost(RackCluster.SOON)
+                .untilAsserted(() -> isDone(rack.muster("hosts", "forget", "gamma", "--endpoints", endpoint)));
         succeeds("status", ALPHA, BETA);
         isDone(rack.on("alpha", "systemctl stop muster-keeper"));
         succeeds("down", ALPHA, BETA);

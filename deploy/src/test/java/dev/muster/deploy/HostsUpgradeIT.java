@@ -101,7 +101,7 @@ final class HostsUpgradeIT {
     /** With the commands of the manual. */
     private void oneHostGoesBackAndForth() throws Exception {
         List<String> blocks = Manual.commands("upgrade.md", "Roll back");
-        List<String> first = Manual.commands("../../CHANGELOG.md", "Roll back to 0.2.0 or 0.1.0");
+        List<String> first = Manual.commands("../reference/compatibility.md", "Roll back to 0.2.0 or 0.1.0");
         String commands = first.get(0) + blocks.get(0).replaceAll("muster-[0-9.]+", "muster-0.1.0");
         Result back = rack.on("gamma", commands.replace("10.0.0.3", "10.77.0.3"));
         assertThat(back.code()).as(back.text()).isZero();
