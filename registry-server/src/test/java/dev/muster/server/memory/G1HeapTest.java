@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import dev.muster.server.task.FakeEventLoop;
 import java.lang.management.ManagementFactory;
-import java.lang.ref.Reference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -93,7 +92,7 @@ class G1HeapTest {
                     .map(Burst::option)
                     .toList();
             System.out.println("has shrunk; options: " + String.join(" ", values));
-            Reference.reachabilityFence(objects);
+            assertThat(objects[0]).as("the objects stay reachable until here").isNotNull();
         }
 
         private static boolean isShrinkingAfterASecond(FakeEventLoop loop) {

@@ -32,7 +32,7 @@ final class CommandReader {
     }
 
     /**
-     * Parses a command that acts on the running process, such as {@code stop} or {@code reload}. Empty if the key is
+     * Parses a command that acts on the running process, such as "stop" or "reload". Empty if the key is
      * missing or names a signal.
      */
     List<String> control(Section top, String key) {
