@@ -47,14 +47,17 @@ final class G1Heap implements ShrinkableHeap {
 
     /** Returns the heap, unless this JVM has another collector, or the user has configured periodic collections. */
     static Optional<G1Heap> open() {
-        HotSpotDiagnosticMXBean options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         Optional<GarbageCollectorMXBean> collector = ManagementFactory.getGarbageCollectorMXBeans().stream()
                 .filter(each -> each.getName().equals("G1 Young Generation"))
                 .findAny();
         Optional<MemoryPoolMXBean> eden = ManagementFactory.getMemoryPoolMXBeans().stream()
                 .filter(each -> each.getName().equals("G1 Eden Space"))
                 .findAny();
-        if (options == null || collector.isEmpty() || eden.isEmpty() || !hasDefaultPeriodicCollections(options)) {
+        if (collector.isEmpty() || eden.isEmpty()) {
+            return Optional.empty();
+        }
+        HotSpotDiagnosticMXBean options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+        if (options == null || !hasDefaultPeriodicCollections(options)) {
             return Optional.empty();
         }
         G1Heap heap = new G1Heap(options, collector.get(), eden.get());
