@@ -8,7 +8,7 @@
  *
  * <ol>
  *   <li>A new instance list or an expired timer marks a local service for comparison.
- *   <li>{@code sync.mirror.Source#wanted} says which copies it should have: by the list of the site, or without contact
+ *   <li>{@code sync.mirror.SiteCopyPolicy#wanted} says which copies it should have: by the list of the site, or without contact
  *       those that are listed. For a service with a rule, {@code sync.mirror.Failovers#wanted} and {@code SiteContribution#choose}
  *       select among them.
  *   <li>{@code ServiceWriter} compares with the {@code Reconciler} of {@code muster apply}, writes the difference,
