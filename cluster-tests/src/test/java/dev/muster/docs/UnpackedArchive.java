@@ -9,6 +9,7 @@ import dev.muster.testing.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.spi.ToolProvider;
@@ -64,6 +65,9 @@ record UnpackedArchive(Path folder, Path home) {
 
     /** Adds what the first part of the tutorial uses of the sources, and of a machine on which they were built. */
     UnpackedArchive asSources() throws IOException {
+        // If the test runs as root, the keeper analyses heap dumps as another user, who needs the runtime and the
+        // libraries.
+        Files.setPosixFilePermissions(home, PosixFilePermissions.fromString("rwxr-xr-x"));
         Files.createSymbolicLink(folder.resolve("deploy"), folder.resolve("bin"));
         Files.createSymbolicLink(folder.resolve("examples"), Repository.path("examples"));
         Path programs = home.resolve("programs");
