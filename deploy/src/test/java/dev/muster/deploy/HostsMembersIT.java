@@ -63,9 +63,6 @@ final class HostsMembersIT {
         rack.cutPower("gamma");
         othersAreRestartedAtOnce();
         assertThat(succeeds("remove", GAMMA, ALPHA, BETA)).contains("2 nodes serve");
-        // With one user, the script knows only the address of the host, and not the name of its keeper.
-        await().atMost(RackCluster.SOON)
-                .untilAsserted(() -> isDone(rack.muster("hosts", "forget", "gamma", "--endpoints", endpoint)));
         succeeds("status", ALPHA, BETA);
         isDone(rack.on("alpha", "systemctl stop muster-keeper"));
         succeeds("down", ALPHA, BETA);
@@ -82,6 +79,9 @@ final class HostsMembersIT {
 
     private void removedHostReturns() throws Exception {
         succeeds("remove", GAMMA, ALPHA, BETA);
+        assertThat(succeeds("status", ALPHA, BETA))
+                .as("the stopped keeper is forgotten")
+                .doesNotContain("gamma");
         assertThat(rack.hosts(rack.programs(), "add", GAMMA, ALPHA, BETA).text())
                 .contains("has the node n3, which is no member");
         succeeds("down", GAMMA);

@@ -129,11 +129,6 @@ final class HostsStandbyIT {
 
         moveBack();
         shell(manual("Prepare again", 0) + manual("Prepare again", 1));
-        await("the stopped keepers are missed")
-                .atMost(RackCluster.SOON)
-                .untilAsserted(() -> assertThat(shell("muster problems || true"))
-                        .contains("host epsilon is lost", "host zeta is lost"));
-        shell(manual("Prepare again", 2));
         setStandby();
 
         loseFirstSiteAndTakeOver();

@@ -244,6 +244,13 @@ final class StepExecutor {
                         step.hostnames(),
                         "the cluster still reports the removed host as lost"));
         table.on(
+                AccessStep.ForgetHostAt.class,
+                (step, on) -> access.change(
+                        on.get(0),
+                        "forget-host-at",
+                        step.aliases(),
+                        "the cluster still reports the removed host as lost"));
+        table.on(
                 AccessStep.RetireKeeper.class,
                 (step, on) -> access.change(
                         on.get(0), "retire-keeper", List.of(), "the shared certificate of the keepers is not revoked"));

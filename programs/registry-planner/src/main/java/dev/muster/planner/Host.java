@@ -121,6 +121,11 @@ record Host(String destination, Facts facts) {
         return facts.has("keeper");
     }
 
+    /** Whether its keeper has other manifests than that of the node, so that it keeps running when the node is stopped. */
+    boolean hasOtherUnits() {
+        return facts.has("other-units");
+    }
+
     /** Whether its node refuses to start an empty cluster. */
     boolean isGuarded() {
         return facts.text("bootstrap").equals("off");

@@ -5,6 +5,7 @@ import dev.muster.planner.step.AccessStep;
 import dev.muster.planner.step.InstallationStep;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The layout of {@code up}: keeper, node and services run as one user, and all keepers have one certificate. */
 final class SharedLayout implements UserLayout {
@@ -85,7 +86,33 @@ final class SharedLayout implements UserLayout {
 
     @Override
     public void finishChange(Optional<Host> left) {
-        // Nothing to do: the keeper of a removed host keeps the shared certificate.
+        // The keeper of a removed host keeps the shared certificate, so one that has other units still belongs to the
+        // cluster.
+        List<String> names = request
+                .lost()
+                .filter(lost -> left.filter(Host::hasOtherUnits).isEmpty())
+                .stream()
+                .flatMap(this::namesOf)
+                .distinct()
+                .filter(name ->
+                        cluster.hosts().stream().noneMatch(host -> host.name().equals(name) || host.hasAddress(name)))
+                .toList();
+        if (!names.isEmpty()) {
+            plan.on(cluster.hosts().subList(0, 1), new AccessStep.ForgetHostAt(names));
+        }
+    }
+
+    /**
+     * Returns the name of a host for ssh, and its name or address in {@code peers}. Without an inventory the name of its keeper is
+     * unknown, but the registry also finds a keeper by the addresses of its host.
+     */
+    private Stream<String> namesOf(String destination) {
+        return Stream.concat(
+                Stream.of(Host.nameOf(destination)),
+                cluster.hosts().stream()
+                        .flatMap(host -> Stream.of(host.peers(), host.formerPeers()))
+                        .flatMap(peers -> peers.on(destination).stream())
+                        .map(PeerEntry::place));
     }
 
     @Override

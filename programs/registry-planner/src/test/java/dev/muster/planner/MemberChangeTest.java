@@ -57,6 +57,21 @@ final class MemberChangeTest {
     }
 
     @Test
+    void removedHostIsForgottenUnlessItsKeeperHasOtherUnits() {
+        site.host("alpha").peers = List.of("n1=alpha:7440 alpha", "n2=beta:7440 beta", "n3=10.9.9.9:7440 gamma");
+        site.host("gamma").cutPower();
+        for (String run : List.of("first", "repeated")) {
+            assertThat(site.succeeds("remove gamma alpha beta").steps("forget_host_at"))
+                    .as(run)
+                    .containsExactly("forget_host_at alpha gamma 10.9.9.9");
+        }
+
+        site.host("beta").claim("other-units yes");
+        assertThat(site.succeeds("remove beta alpha").steps("stop", "forget_host_at"))
+                .containsExactly("stop beta");
+    }
+
+    @Test
     void interruptedRemovalIsCompleted() {
         site.host("alpha").peers = site.host("alpha").peers.subList(0, 2);
 

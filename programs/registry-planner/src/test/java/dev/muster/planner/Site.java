@@ -454,6 +454,7 @@ final class Site {
                         "restart_backups",
                         "restart_notifiers",
                         "forget_hosts",
+                        "forget_host_at",
                         "show_variables",
                         "install_release",
                         "listen",

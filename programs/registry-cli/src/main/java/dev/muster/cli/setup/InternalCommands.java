@@ -122,6 +122,17 @@ public final class InternalCommands {
         });
     }
 
+    @Command(name = "forget-host-at", header = "Forgets the units of a host that has left the cluster.")
+    int forgetHostAt(
+            @Parameters(paramLabel = "ALIAS", arity = "1..*", description = "A name or an address of the host.")
+                    List<String> aliases) {
+        return repeat(client -> RemovedHostKeeperCleanup.forget(
+                client,
+                RemovedHostKeeperCleanup.hostsAt(client, aliases),
+                new RetryWaiter(context),
+                context.console()::printMessage));
+    }
+
     @Command(name = "revoke-tokens", header = "Revokes the tokens that files contain.")
     int revokeTokens(@Parameters(paramLabel = "FILE", arity = "1..*", description = "A file.") List<Path> files) {
         ExposedTokenRevoker tokens = ExposedTokenRevoker.in(files, context.console()::printMessage);

@@ -2,7 +2,10 @@
 package dev.muster.cli.setup;
 
 import dev.muster.cli.health.LostHostRemover;
+import dev.muster.client.Consistency;
+import dev.muster.client.HealthAdmin;
 import dev.muster.client.MusterClient;
+import dev.muster.client.MusterException;
 import dev.muster.host.Deadline;
 import java.time.Duration;
 import java.util.List;
@@ -39,6 +42,32 @@ final class RemovedHostKeeperCleanup {
             } else {
                 LostHostRemover.forget(client, keeper);
             }
+        }
+    }
+
+    /** Returns the keepers whose reports have these names or addresses. An address that several hosts have selects none of them. */
+    static List<String> hostsAt(MusterClient client, List<String> aliases) {
+        return aliases.stream()
+                .map(alias -> keepersAt(client, alias))
+                .filter(keepers -> keepers.size() == 1)
+                .map(keepers -> keepers.get(0))
+                .distinct()
+                .toList();
+    }
+
+    private static List<String> keepersAt(MusterClient client, String alias) {
+        try {
+            return client.health().units(alias, "", Consistency.LINEARIZABLE).stream()
+                    .map(HealthAdmin.Unit::host)
+                    .distinct()
+                    .toList();
+        } catch (MusterException e) {
+            // Nodes up to release 0.7.0 know no units, and so report no lost host. A name for ssh can be too long for a
+            // host name.
+            if (e.reason() == MusterException.Reason.UNSUPPORTED || e.reason() == MusterException.Reason.INVALID) {
+                return List.of();
+            }
+            throw e;
         }
     }
 }

@@ -53,6 +53,9 @@ public record HostSurvey(LocalHost host) {
         data(settings);
         layout();
         fact("keeper-name", host.keeper().name());
+        if (!List.of(host.nodeFiles().manifest().file()).containsAll(ManifestOnHost.paths(host))) {
+            fact("other-units", "yes");
+        }
         fact("state", host.nodeProcess().state().name().toLowerCase(Locale.ROOT));
     }
 

@@ -43,6 +43,14 @@ public sealed interface AccessStep extends Change {
         }
     }
 
+    /** Like {@link ForgetHosts}, for one host whose host name is unknown. {@code aliases} are other names or addresses of it. */
+    record ForgetHostAt(List<String> aliases) implements AccessStep {
+        @Override
+        public String describe(String hosts) {
+            return "forget the units of the host at " + String.join(" ", aliases);
+        }
+    }
+
     record RetireKeeper() implements AccessStep {
         @Override
         public String describe(String hosts) {
