@@ -2,12 +2,12 @@
 # SPDX-License-Identifier: Apache-2.0
 # Sizes the heap. bin/muster sources this file for "muster server" and "muster recover". The functions named use_* add to the
 # array "options".
-# shellcheck disable=SC2154 # bin/muster sets java, java_feature and given_options.
+# shellcheck disable=SC2154 # bin/muster sets java, java_feature, newest_tested and given_options.
 
 # Sets heap to its argument, the value of MUSTER_HEAP, or to the default. Replaces a percentage by that share of the
 # memory limit.
 find_heap() {
-  heap=$1 default_heap=''
+  heap=$1
   if [[ -n $heap && ! $heap =~ ^[1-9][0-9]?%$ ]]; then return; fi # The JVM rejects an invalid size.
   find_memory_limit
   if [[ -z $heap ]]; then
@@ -78,36 +78,40 @@ find_default_heap() {
   ) || true
   if [[ $flags =~ -XX:MaxHeapSize=([0-9]+) ]]; then bytes=${BASH_REMATCH[1]}; fi
   if [[ -n $limit ]] && ((limit / 4 < bytes)); then bytes=$((limit / 4)); fi
-  heap=$((bytes > 256 << 20 ? bytes >> 20 : 256))m default_heap=yes
+  heap=$((bytes > 256 << 20 ? bytes >> 20 : 256))m
+}
+
+# Sets heap_mb to the size of the heap in MiB. The JVM rejects an invalid size later.
+find_heap_mb() {
+  heap_mb=${heap%[kKmMgG]}
+  [[ $heap_mb =~ ^[1-9][0-9]*$ ]] || heap_mb=256
+  case $heap in
+    *[gG]) heap_mb=$((heap_mb * 1024)) ;;
+    *[kK]) heap_mb=$((heap_mb / 1024)) ;;
+    *[mM]) ;;
+    *) heap_mb=$((heap_mb / 1048576)) ;;
+  esac
 }
 
 # Sets the young generation to an eighth of the heap, at most 32 MB. A small one keeps pauses short when many objects survive. It
-# can grow to four times the size when few survive, for example with many watchers. The JVM rejects an invalid heap size later.
+# can grow to four times the size when few survive, for example with many watchers.
 use_young_generation() {
-  local size=${heap%[kKmMgG]}
-  [[ $size =~ ^[1-9][0-9]*$ ]] || size=256
-  case $heap in
-    *[gG]) size=$((size * 1024)) ;;
-    *[kK]) size=$((size / 1024)) ;;
-    *[mM]) ;;
-    *) size=$((size / 1048576)) ;;
-  esac
-  size=$((size < 256 ? size / 8 + 1 : 32))
+  local size=$((heap_mb < 256 ? heap_mb / 8 + 1 : 32))
   options+=("-XX:NewSize=${size}m" "-XX:MaxNewSize=$((4 * size))m")
 }
 
-# Lets the default heap start small, and grow to three times its contents. The young generation of a nearly empty node would otherwise
-# grow to 128 MB. With less free space, G1 would mark all the time. Sizes of the user might conflict with these.
+# Lets a heap of 256 MB to 4 GB start small, and grow to three times its contents. The young generation of a nearly empty node would
+# otherwise grow to 128 MB. With less free space, G1 would mark all the time. A larger heap would have too many of these small regions.
+# Sizes of the user might conflict with these.
 use_small_heap() {
   local sizes='-Xm|Heap(Size|Free|Region)|NewSize|RAM' files='@|VMOptionsFile|:Flags='
-  if [[ ($heap == 256m || -n $default_heap) && ! $given_options =~ $sizes|$files ]]; then
-    options+=(-Xms40m -XX:NewSize=12m -XX:MinHeapFreeRatio=65 -XX:G1HeapRegionSize=1m)
-    if [[ $heap == 256m ]]; then return; fi
-    # With a larger maximum, each table of G1 would take huge pages, too: up to 30 MB more for an idle node.
-    if [[ $OSTYPE == linux* ]]; then options+=(-XX:-UseTransparentHugePages); fi
-    # The further a heap is from its maximum, the sooner G1 doubles it to save collections. This makes the step one region.
-    if ((java_feature <= 25)); then options+=(-XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0); fi
-  fi
+  if ((heap_mb < 256 || heap_mb > 4096)) || [[ $given_options =~ $sizes|$files ]]; then return; fi
+  options+=(-Xms40m -XX:NewSize=12m -XX:MinHeapFreeRatio=65 -XX:G1HeapRegionSize=1m)
+  if ((heap_mb == 256)); then return; fi
+  # With a larger maximum, each table of G1 would take huge pages, too: up to 30 MB more for an idle node.
+  if [[ $OSTYPE == linux* ]]; then options+=(-XX:-UseTransparentHugePages); fi
+  # The further a heap is from its maximum, the sooner G1 doubles it to save collections. This makes the step one region.
+  if ((java_feature <= newest_tested)); then options+=(-XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0); fi
 }
 
 # Uses transparent huge pages for the heap if the kernel allows it. They reduce the page faults during a start.

@@ -124,10 +124,29 @@ final class LauncherIT {
 
     @Tag("integration")
     @Test
-    void onlyTheDefaultHeapStartsSmall() throws Exception {
+    void heapsInTheRangeOfTheDefaultStartSmall() throws Exception {
         assertThat(call("server").lines()).contains("-Xms40m");
-        assertThat(run(jdk("17"), Map.of("MUSTER_HEAP", "1g"), "server").lines())
-                .noneMatch(option -> option.startsWith("-Xms"));
+        for (String heap : List.of("256m", "1g", "4194304k")) {
+            assertThat(run(jdk("17"), Map.of("MUSTER_HEAP", heap), "server").lines())
+                    .as(heap)
+                    .contains("-Xms40m");
+        }
+        for (String heap : List.of("32m", "255m", "5g")) {
+            assertThat(run(jdk("17"), Map.of("MUSTER_HEAP", heap), "server").lines())
+                    .as(heap)
+                    .noneMatch(option -> option.startsWith("-Xms"));
+        }
+    }
+
+    @Test
+    void tuningOptionsEndWithTheNewestTestedJdk() throws Exception {
+        String[] tuning = {
+            "-XX:G1RSetUpdatingPauseTimePercent=90", "-XX:G1ExpandByPercentOfAvailable=0", "-XX:ArchiveRelocationMode=0"
+        };
+        Map<String, String> heap = Map.of("MUSTER_HEAP", "1g");
+
+        assertThat(run(jdk("27"), heap, "server").lines()).contains(tuning);
+        assertThat(run(jdk("28"), heap, "server").lines()).doesNotContain(tuning);
     }
 
     @Tag("integration")
