@@ -7,6 +7,7 @@ import dev.muster.core.hash.Fingerprint;
 import dev.muster.v1.AccessBackupNeed;
 import dev.muster.v1.BackupNeed;
 import dev.muster.v1.EventType;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +66,21 @@ public final class CriticalChanges {
      */
     public static long accessFingerprint(RegistryState state) {
         return state.access().fingerprint();
+    }
+
+    /**
+     * Returns the time of the first retained event after a revision that shows a critical change or a change of access; empty if there is
+     * none. Reads all retained events.
+     */
+    public static OptionalLong firstChangeMillis(RegistryState state, long afterRevision) {
+        EventRing events = state.events();
+        for (EventRecord event : events.from(events.firstSequence())) {
+            if ((isCritical(event) || event.hasType(EventType.EVENT_TYPE_ACCESS_CHANGED))
+                    && revision(event, 0) > afterRevision) {
+                return OptionalLong.of(event.timeMillis());
+            }
+        }
+        return OptionalLong.empty();
     }
 
     private static long revision(@Nullable EventRecord event, long without) {

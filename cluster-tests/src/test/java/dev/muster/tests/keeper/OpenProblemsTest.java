@@ -110,6 +110,29 @@ final class OpenProblemsTest {
                         assertThat(problems(client)).noneMatch(problem -> problem.severity() == Severity.CRITICAL));
     }
 
+    @Test
+    @ClusterTest(embedded = true, settings = "http.hosts=backups.example.com")
+    void aBackupThatOneNodeHasSentEndsTheWarningAtAllNodes(TestCluster cluster) {
+        assertThat(muster(cluster, "keys", "create", "invoice").exitCode()).isZero();
+        assertThat(problems(cluster.client())).extracting(Problem::kind).containsExactly("backup");
+
+        assertThat(muster(
+                                cluster,
+                                "backup",
+                                "save",
+                                host.folder().resolve("saved").toString())
+                        .exitCode())
+                .isZero();
+
+        for (String endpoint : cluster.endpoints()) {
+            await().atMost(SOON)
+                    .untilAsserted(() -> assertThat(InProcessCli.run(
+                                            Map.of("MUSTER_ENDPOINTS", endpoint), "problems", "--write-out", "simple")
+                                    .out())
+                            .isEmpty());
+        }
+    }
+
     private static List<Problem> problems(MusterClient client) {
         return client.health().problems(Consistency.LINEARIZABLE).entries();
     }

@@ -4,6 +4,7 @@ package dev.muster.server.backup;
 import dev.muster.core.CriticalChanges;
 import dev.muster.core.RegistryState;
 import dev.muster.v1.BackupNeed;
+import dev.muster.v1.SentBackup;
 
 /**
  * Remembers the newest backup that this node has sent, because {@code muster backup save} leaves no trace in the registry.
@@ -26,6 +27,14 @@ public final class SentBackups {
         return need.toBuilder()
                 .setSentRevision(revision)
                 .setSentFingerprint(fingerprint)
+                .build();
+    }
+
+    /** Returns the newest sent backup. Its revision is 0 if there is none. */
+    public synchronized SentBackup newest() {
+        return SentBackup.newBuilder()
+                .setRevision(revision)
+                .setFingerprint(fingerprint)
                 .build();
     }
 }

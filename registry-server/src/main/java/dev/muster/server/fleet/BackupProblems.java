@@ -24,7 +24,7 @@ import java.util.TreeMap;
 
 /** Finds the registered backups that have ended, fail or are too old. Stateless. */
 final class BackupProblems {
-    private static final ServiceName BACKUPS = ServiceName.of(SystemNames.NAMESPACE, BackupNames.SERVICE);
+    static final ServiceName BACKUPS = ServiceName.of(SystemNames.NAMESPACE, BackupNames.SERVICE);
     private static final int MAX_VALUE_CHARS = 200;
 
     private BackupProblems() {}

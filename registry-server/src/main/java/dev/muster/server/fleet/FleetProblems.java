@@ -3,6 +3,7 @@ package dev.muster.server.fleet;
 
 import static dev.muster.server.problem.ProblemList.problem;
 
+import dev.muster.config.system.BackupCoverage;
 import dev.muster.config.system.SystemNames;
 import dev.muster.config.system.UnitNames;
 import dev.muster.config.system.UnitReport;
@@ -54,8 +55,13 @@ public final class FleetProblems {
      * @param nodeHosts the host of each member, by the name of the node
      * @param ofNodes the problems that the nodes have found; those of a node whose host is in maintenance get the lowest
      *     severity, unless they make writes fail
+     * @param sentBackups the newest backup that each member has sent; empty if that is unknown for one of them, or needs no report
      */
-    public static List<Problem> of(VisibleFleet view, Map<String, String> nodeHosts, Collection<Problem> ofNodes) {
+    public static List<Problem> of(
+            VisibleFleet view,
+            Map<String, String> nodeHosts,
+            Collection<Problem> ofNodes,
+            List<BackupCoverage.Sent> sentBackups) {
         FleetProblems problems = new FleetProblems(view, nodeHosts);
         ofNodes.forEach(problems::addNodeProblem);
         problems.machines.all().forEach(problems::addMachine);
@@ -64,6 +70,7 @@ public final class FleetProblems {
                 .filter(service -> view.isDown(service.name()))
                 .forEach(problems::addDownService);
         BackupProblems.of(view).forEach(problems::addBackupProblem);
+        StaleBackupProblems.of(view, sentBackups).forEach(problems::addBackupProblem);
         return problems.found;
     }
 

@@ -114,6 +114,10 @@ public final class VisibleFleet {
         return header;
     }
 
+    RegistryState state() {
+        return state;
+    }
+
     FleetHistory journal() {
         return journal;
     }

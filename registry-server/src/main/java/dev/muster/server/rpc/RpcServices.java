@@ -58,6 +58,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntSupplier;
 
 /**
@@ -176,7 +177,13 @@ public final class RpcServices {
                 backups.sent(),
                 unary,
                 platform::nanos);
-        ProblemsGrpcService problems = new ProblemsGrpcService(backend, node.health(), clientProblems, reads, unary);
+        ProblemsGrpcService problems = new ProblemsGrpcService(
+                backend,
+                node.health(),
+                clientProblems,
+                info.temporary() ? Optional.empty() : Optional.of(backups.sent()),
+                reads,
+                unary);
         accessChecks.addAll(List.of(sessions::checkAccess, watches::checkAccess));
         RateInterceptor limiter = new RateInterceptor(rates);
         AccessInterceptor access = new AccessInterceptor(backend.replica(), denials, dryRun);

@@ -4,8 +4,12 @@ package dev.muster.server.fleet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.muster.config.system.BackupCoverage;
+import dev.muster.config.system.BackupNames;
 import dev.muster.config.system.UnitNames;
+import dev.muster.core.CriticalChanges;
 import dev.muster.core.LockInstanceNames;
+import dev.muster.core.RegistryState;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Stamp;
 import dev.muster.server.credential.ExpiryWatch;
@@ -16,6 +20,7 @@ import dev.muster.server.problem.RefusedCertificates;
 import dev.muster.v1.AccessRole;
 import dev.muster.v1.AccessRule;
 import dev.muster.v1.ChangeAccessRequest;
+import dev.muster.v1.CreateKeyspaceRequest;
 import dev.muster.v1.Credential;
 import dev.muster.v1.FleetHost;
 import dev.muster.v1.Instance;
@@ -43,6 +48,7 @@ final class FleetProblemsTest extends FleetFixture {
     private static final Map<String, String> NODES = Map.of("n1", "10.0.0.1", "n2", "beta.example.com");
 
     private final Map<String, Long> leases = new HashMap<>();
+    private List<BackupCoverage.Sent> sent = List.of();
 
     @Test
     void healthyUnitsAreNoProblemAndNoServices() {
@@ -196,6 +202,62 @@ final class FleetProblemsTest extends FleetFixture {
     }
 
     @Test
+    void aChangeThatTheRegularBackupsLackIsANoteFirstAndThenAWarning() {
+        reportBackup();
+        assertThat(problems()).isEmpty();
+
+        access(ChangeAccessRequest.newBuilder()
+                .setSetPrincipal(Principal.newBuilder().setName("bob")));
+        pass(1);
+        assertThat(problems())
+                .singleElement()
+                .asString()
+                .startsWith("note backup: no backup in delta:/b contains the last change of access");
+        pass(1);
+        assertThat(problems()).singleElement().asString().startsWith("warning backup: no backup in delta:/b contains");
+
+        reportBackup();
+        assertThat(problems()).isEmpty();
+    }
+
+    @Test
+    void withoutRegularBackupsOneNodeMustHaveSentTheLastChangeOfKeyspaces() {
+        BackupCoverage.Sent none = new BackupCoverage.Sent(0, 0);
+        sent = List.of(none, none);
+        assertThat(problems()).as("without keyspaces").isEmpty();
+
+        run(Command.newBuilder()
+                .setCreateKeyspace(CreateKeyspaceRequest.newBuilder().setName("invoice")));
+        assertThat(problems()).singleElement().asString().startsWith("warning backup: no backup is known to contain");
+
+        sent = List.of();
+        assertThat(problems()).as("while a node has not answered").isEmpty();
+        sent = List.of(none, new BackupCoverage.Sent(replica.state().revision(), 0));
+        assertThat(problems()).isEmpty();
+    }
+
+    /** Registers what {@code muster backup run} reports when it has saved the current state. */
+    private void reportBackup() {
+        RegistryState state = replica.state();
+        register(
+                instance("muster/backup/b", "localhost")
+                        .putAllMetadata(Map.of(
+                                BackupNames.HOST,
+                                "delta",
+                                BackupNames.FOLDER,
+                                "/b",
+                                BackupNames.INTERVAL,
+                                "PT24H",
+                                BackupNames.REVISION,
+                                Long.toString(Math.max(1, state.revision())),
+                                BackupNames.FINGERPRINT,
+                                Long.toHexString(CriticalChanges.fingerprint(state)),
+                                BackupNames.ACCESS,
+                                Long.toHexString(CriticalChanges.accessFingerprint(state)))),
+                0);
+    }
+
+    @Test
     void malformedReportsAreNeverHealthy() {
         keeper("delta", UnitNames.PUBLISHED);
         unit("delta", "a", "phase=", "since=soon", "instance=//");
@@ -307,7 +369,7 @@ final class FleetProblemsTest extends FleetFixture {
     }
 
     private List<String> problems(Problem... ofNodes) {
-        return read(view -> ProblemList.join(FleetProblems.of(view, NODES, List.of(ofNodes)))).stream()
+        return read(view -> ProblemList.join(FleetProblems.of(view, NODES, List.of(ofNodes), sent))).stream()
                 .map(problem -> word(problem.getSeverity()) + " " + problem.getCause() + ": " + problem.getText())
                 .toList();
     }

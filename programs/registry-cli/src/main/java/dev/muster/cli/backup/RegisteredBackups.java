@@ -98,7 +98,7 @@ public final class RegisteredBackups {
         return instance.metadata(metadata);
     }
 
-    static boolean isLast(ServiceInstance instance) {
+    private static boolean isLast(ServiceInstance instance) {
         return instance.id().endsWith(BackupNames.LAST);
     }
 
@@ -163,7 +163,7 @@ public final class RegisteredBackups {
                 instance.status() == InstanceStatus.DOWN);
     }
 
-    static long number(ServiceInstance instance, String key) {
+    private static long number(ServiceInstance instance, String key) {
         String text = instance.metadata().getOrDefault(key, "");
         return text.matches("[0-9]{1,18}") ? Long.parseLong(text) : 0;
     }

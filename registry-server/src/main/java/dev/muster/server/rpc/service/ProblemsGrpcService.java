@@ -2,8 +2,10 @@
 package dev.muster.server.rpc.service;
 
 import dev.muster.config.HostPort;
+import dev.muster.config.system.BackupCoverage;
 import dev.muster.core.access.AccessControl;
 import dev.muster.core.access.Resource;
+import dev.muster.server.backup.SentBackups;
 import dev.muster.server.fleet.FleetProblems;
 import dev.muster.server.health.NodeHealth;
 import dev.muster.server.health.NodeProblems;
@@ -29,6 +31,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -42,19 +45,23 @@ public final class ProblemsGrpcService extends ProblemsGrpc.ProblemsImplBase {
     private final ServiceDependencies backend;
     private final NodeHealth health;
     private final ClientProblems clients;
+    private final Optional<SentBackups> sent;
     private final Reads reads;
     private final UnaryCallCompleter unary;
 
+    /** Creates the service. {@code sent} is empty for a node that needs no backup, because it deletes its data when it stops. */
     public ProblemsGrpcService(
             ServiceDependencies backend,
             NodeHealth health,
             ClientProblems clients,
+            Optional<SentBackups> sent,
             Reads reads,
             UnaryCallCompleter unary) {
         this.replica = backend.replica();
         this.backend = backend;
         this.health = health;
         this.clients = clients;
+        this.sent = sent;
         this.reads = reads;
         this.unary = unary;
     }
@@ -65,8 +72,7 @@ public final class ProblemsGrpcService extends ProblemsGrpc.ProblemsImplBase {
             reads.rules().fleet().problems(request);
             Caller caller = Caller.current();
             return request.getLocal()
-                    ? CompletableFuture.completedFuture(
-                            ProblemList.answer(own(seesAll(caller))).build())
+                    ? CompletableFuture.completedFuture(withSentBackup(ProblemList.answer(own(seesAll(caller)))))
                     : reads.admit(request.getRead()).thenCompose(nothing -> listAll(request, caller));
         });
     }
@@ -89,32 +95,52 @@ public final class ProblemsGrpcService extends ProblemsGrpc.ProblemsImplBase {
         List<Problem> own = own(true);
         Map<String, String> hosts = nodeHosts();
         return backend.overview()
-                .read("", -1, view -> ProblemList.join(FleetProblems.of(view.unrestricted(), hosts, own)));
+                .read("", -1, view -> ProblemList.join(FleetProblems.of(view.unrestricted(), hosts, own, List.of())));
     }
 
     private CompletableFuture<ListProblemsResponse> listAll(ListProblemsRequest request, Caller caller) {
         boolean seesAll = seesAll(caller);
-        List<CompletableFuture<List<Problem>>> answers = new ArrayList<>();
-        answers.add(CompletableFuture.completedFuture(own(seesAll)));
+        List<CompletableFuture<ListProblemsResponse>> asked = new ArrayList<>();
+        asked.add(CompletableFuture.completedFuture(
+                withSentBackup(ListProblemsResponse.newBuilder().addAllProblems(own(seesAll)))));
         replica.members().stream()
                 .filter(member -> !member.node().equals(replica.node()))
-                .forEach(member -> answers.add(ask(member, caller)));
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-                .thenCompose(all -> {
-                    List<Problem> ofNodes = answers.stream()
-                            .flatMap(answer -> answer.join().stream())
-                            .toList();
-                    Map<String, String> hosts = nodeHosts();
-                    return backend.overview()
-                            .read(
-                                    caller.identity(),
-                                    reads.age(request.getRead()),
-                                    view -> ProblemList.answer(FleetProblems.of(
-                                                    caller.isNode() ? view.unrestricted() : view, hosts, ofNodes))
-                                            .setHeader(view.header())
-                                            .setPartial(!seesAll)
-                                            .build());
-                });
+                .forEach(member -> asked.add(ask(member, caller)));
+        return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new)).thenCompose(all -> {
+            List<ListProblemsResponse> answers =
+                    asked.stream().map(CompletableFuture::join).toList();
+            List<Problem> ofNodes = answers.stream()
+                    .flatMap(answer -> answer.getProblemsList().stream())
+                    .toList();
+            Map<String, String> hosts = nodeHosts();
+            return backend.overview()
+                    .read(
+                            caller.identity(),
+                            reads.age(request.getRead()),
+                            view -> ProblemList.answer(FleetProblems.of(
+                                            caller.isNode() ? view.unrestricted() : view,
+                                            hosts,
+                                            ofNodes,
+                                            sentBackups(answers)))
+                                    .setHeader(view.header())
+                                    .setPartial(!seesAll)
+                                    .build());
+        });
+    }
+
+    private ListProblemsResponse withSentBackup(ListProblemsResponse.Builder answer) {
+        sent.map(SentBackups::newest).ifPresent(answer::setSentBackup);
+        return answer.build();
+    }
+
+    /** Returns the backups that the members have sent, or none unless each member has reported its own. */
+    private static List<BackupCoverage.Sent> sentBackups(List<ListProblemsResponse> answers) {
+        return answers.stream().allMatch(ListProblemsResponse::hasSentBackup)
+                ? answers.stream()
+                        .map(ListProblemsResponse::getSentBackup)
+                        .map(backup -> new BackupCoverage.Sent(backup.getRevision(), backup.getFingerprint()))
+                        .toList()
+                : List.of();
     }
 
     private boolean seesAll(Caller caller) {
@@ -144,12 +170,13 @@ public final class ProblemsGrpcService extends ProblemsGrpc.ProblemsImplBase {
     }
 
     /** Asks another member on behalf of the caller. If the caller is a node, this node asks with its own certificate. */
-    private CompletableFuture<List<Problem>> ask(Peer member, Caller caller) {
+    private CompletableFuture<ListProblemsResponse> ask(Peer member, Caller caller) {
         Metadata headers = caller.isNode() ? new Metadata() : caller.forwardedBy(replica.node());
         return backend.problemsAt()
                 .apply(member.clientAddress(), headers)
-                .handle((answer, failure) ->
-                        failure == null ? answer.getProblemsList() : List.of(unanswered(member, failure)));
+                .exceptionally(failure -> ListProblemsResponse.newBuilder()
+                        .addProblems(unanswered(member, failure))
+                        .build());
     }
 
     /**
