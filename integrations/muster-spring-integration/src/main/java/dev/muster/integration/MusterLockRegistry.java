@@ -4,6 +4,7 @@ package dev.muster.integration;
 import dev.muster.client.LockRequest;
 import dev.muster.client.MusterClient;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -34,22 +35,15 @@ import org.springframework.integration.util.CheckedRunnable;
  * leader that has lost its lock.
  */
 public final class MusterLockRegistry implements ExpirableLockRegistry, RenewableLockRegistry {
-    /** The number of cached lock objects above which the least recently used one is evicted, unless a thread is using it. */
-    private static final int CAPACITY = 100_000;
+    /** The number of cached lock objects above which the least recently used one that no thread is using is evicted. */
+    static final int CAPACITY = 100_000;
 
     private final NamedLock.InUse inUse;
     private final String application;
     private final Duration ttl;
 
     /** The cached lock objects by lower-case name, the least recently used first. */
-    private final Map<String, NamedLock> locks = new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, NamedLock> eldest) {
-            return size() > CAPACITY && !eldest.getValue().isInUse();
-        }
-    };
+    private final Map<String, NamedLock> locks = new LinkedHashMap<>(16, 0.75f, true);
 
     /**
      * Creates a registry whose locks are free 15 s after the end of a killed process.
@@ -90,7 +84,22 @@ public final class MusterLockRegistry implements ExpirableLockRegistry, Renewabl
         }
         LockRequest request = LockRequest.of(application, key).ttl(ttl);
         synchronized (locks) {
-            return locks.computeIfAbsent(NamedLock.name(request), name -> new NamedLock(request, inUse));
+            NamedLock lock = locks.computeIfAbsent(NamedLock.name(request), name -> new NamedLock(request, inUse));
+            if (locks.size() > CAPACITY) {
+                evictOne();
+            }
+            return lock;
+        }
+    }
+
+    /** Skips the locks in use, because one that is held for long, such as that of a leader, stays the least recently obtained one. */
+    private void evictOne() {
+        Iterator<NamedLock> oldestFirst = locks.values().iterator();
+        while (oldestFirst.hasNext()) {
+            if (!oldestFirst.next().isInUse()) {
+                oldestFirst.remove();
+                return;
+            }
         }
     }
 

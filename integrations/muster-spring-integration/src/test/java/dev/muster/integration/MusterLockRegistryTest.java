@@ -71,6 +71,20 @@ final class MusterLockRegistryTest {
     }
 
     @Test
+    void aLockThatStaysHeldDoesNotKeepTheUnusedOnesInMemory() {
+        lock.lock();
+        Lock unused = registry.obtain("unused");
+
+        for (int key = 0; key < MusterLockRegistry.CAPACITY; key++) {
+            registry.obtain("key-" + key);
+        }
+
+        assertThat(registry.obtain("unused")).isNotSameAs(unused);
+        assertThat(registry.obtain("group-7")).isSameAs(lock);
+        lock.unlock();
+    }
+
+    @Test
     void lockExcludesOtherThreadsAndProcessesUntilItIsReleased() throws Exception {
         lock.lock();
 

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
  * faults as events, because metrics would show a lag but not its cause, and because events also reach operators who do not use
  * Prometheus.
  *
- * <p>While nothing is written, the client ports of the others are called only every five seconds. So the leader can
- * need 15 s longer to notice that only the client port of a member fails.
+ * <p>The client port of a healthy member is called only every 30 seconds, or at once after another call to it has failed. So a
+ * failure of that port alone is noticed later than a failure of the whole member.
  */
 final class PeerMonitor {
     /** The number of check runs between two status calls to a healthy member that includes its health in its ping replies. */
