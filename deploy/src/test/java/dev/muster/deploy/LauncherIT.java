@@ -113,9 +113,9 @@ final class LauncherIT {
         Map<String, String> variables = Map.of("JAVA_HOME", jdk("17").toString());
         String status = "'" + LAUNCHER + "' status";
 
-        assertThat(Script.run(folder, variables, "script", "-qec", status, "/dev/null")
+        assertThat(Script.run(folder, variables, "script", "-qec", "stty cols 173; " + status, "/dev/null")
                         .text())
-                .contains("-Dmuster.terminal=true");
+                .contains("-Dmuster.terminal=true", "-Dmuster.terminal.width=173");
         assertThat(Script.run(folder, variables, "script", "-qec", status + " | cat", "/dev/null")
                         .text())
                 .contains("dev.muster.cli.Main")

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.OptionalInt;
 import java.util.logging.LogManager;
 
 /**
@@ -36,7 +37,9 @@ public final class Main {
                 writer(FileDescriptor.out),
                 writer(FileDescriptor.err),
                 Terminal::ask,
-                Boolean.getBoolean("muster.terminal"));
+                Boolean.getBoolean("muster.terminal")
+                        ? OptionalInt.of(Integer.getInteger("muster.terminal.width", 0))
+                        : OptionalInt.empty());
         Thread.setDefaultUncaughtExceptionHandler(new OutOfMemoryHandler(console, stop, System::exit));
         Program program = new Program(
                 SlowStartTimeout.extendTimeout(System.getenv(), started, now),

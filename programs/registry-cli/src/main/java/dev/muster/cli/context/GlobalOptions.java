@@ -43,7 +43,7 @@ public final class GlobalOptions {
             names = {"-w", "--write-out"},
             scope = ScopeType.INHERIT,
             paramLabel = "FORMAT",
-            description = "table: fits 120 characters on a terminal; wide: a table with all columns; json; "
+            description = "table: fits a terminal of 120 or more columns; wide: a table with all columns; json; "
                     + "simple: tab-separated, no header. Default: table")
     private @Nullable String writeOut;
 

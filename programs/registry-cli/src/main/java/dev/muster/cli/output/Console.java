@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Function;
 
 /**
@@ -15,7 +16,7 @@ public final class Console {
     private final PrintWriter data;
     private final PrintWriter messages;
     private final Function<String, Optional<String>> terminal;
-    private final boolean isTerminal;
+    private final OptionalInt width;
 
     /** Creates a console with these writers, and without a terminal. */
     public Console(PrintWriter data, PrintWriter messages) {
@@ -27,13 +28,13 @@ public final class Console {
      * terminal.
      */
     public Console(PrintWriter data, PrintWriter messages, Function<String, Optional<String>> terminal) {
-        this(data, messages, terminal, false);
+        this(data, messages, terminal, OptionalInt.empty());
     }
 
-    /** Creates a console with a flag for whether standard output is a terminal. */
+    /** Creates a console whose standard output is a terminal of this {@code width} in characters, or no terminal. */
     public Console(
-            PrintWriter data, PrintWriter messages, Function<String, Optional<String>> terminal, boolean isTerminal) {
-        this.isTerminal = isTerminal;
+            PrintWriter data, PrintWriter messages, Function<String, Optional<String>> terminal, OptionalInt width) {
+        this.width = width;
         this.terminal = terminal;
         this.data = data;
         this.messages = messages;
@@ -46,7 +47,12 @@ public final class Console {
 
     /** Returns whether standard output is a terminal. */
     boolean isTerminal() {
-        return isTerminal;
+        return width.isPresent();
+    }
+
+    /** Returns the width of the terminal in characters; 0 if it is unknown, or there is no terminal. */
+    int width() {
+        return width.orElse(0);
     }
 
     /** Returns the writer of standard output, for libraries that write themselves. Call {@link #flush} afterwards. */

@@ -14,7 +14,9 @@ import java.util.stream.Stream;
  */
 public final class Output {
     private static final int LINES_PER_WRITE = 1_000;
-    private static final int TERMINAL_WIDTH = 120;
+
+    /** Tables take this width also on a narrower terminal, because narrower columns would split most names. */
+    private static final int MIN_TERMINAL_WIDTH = 120;
 
     private final Format format;
     private final Console console;
@@ -91,7 +93,8 @@ public final class Output {
         private boolean headerWritten;
 
         private Feed(Columns<T> shown, Function<? super T, String> rawLine) {
-            this.table = new Table<>(shown, isCompact() ? TERMINAL_WIDTH : Table.NO_LIMIT);
+            this.table =
+                    new Table<>(shown, isCompact() ? Math.max(console.width(), MIN_TERMINAL_WIDTH) : Table.NO_LIMIT);
             this.rawLine = rawLine;
         }
 

@@ -113,14 +113,15 @@ final class Table<T> {
         return shown.stream().mapToInt(column -> widths[column]).sum() + GAP.length() * (shown.size() - 1) - limit;
     }
 
-    /** Returns where the first line of a text ends: at a space or after a comma, if there is one. */
+    /** Returns where the first line of a text ends: at a space or after a comma, or else between the parts of a name, if possible. */
     private static int endOfLine(String text, int width) {
         if (width(text) <= width) {
             return text.length();
         }
         int full = text.offsetByCodePoints(0, width);
         int between = Math.max(text.lastIndexOf(' ', full), text.lastIndexOf(',', full - 1) + 1);
-        return between > 0 ? between : full;
+        int inName = Math.max(text.lastIndexOf(':', full - 1), text.lastIndexOf('/', full - 1)) + 1;
+        return between > 0 ? between : inName > 0 ? inName : full;
     }
 
     private String pad(String cell, int column) {

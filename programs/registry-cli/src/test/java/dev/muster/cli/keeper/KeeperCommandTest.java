@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -93,7 +94,10 @@ final class KeeperCommandTest {
         answer = UNITS.replace("\"ports\"", "\"version\":\"1.4\",\"maintenance\":\"yes\",\"ports\"");
         StringWriter screen = new StringWriter();
         Console terminal = new Console(
-                new PrintWriter(screen), new PrintWriter(new StringWriter()), question -> Optional.empty(), true);
+                new PrintWriter(screen),
+                new PrintWriter(new StringWriter()),
+                question -> Optional.empty(),
+                OptionalInt.of(120));
 
         shell.run(terminal, "keeper", "ps", "--data", folder.toString());
 
@@ -109,7 +113,10 @@ final class KeeperCommandTest {
         answer = UNITS.replace("\"ports\"", "\"memoryBytes\":52428800,\"memoryLimitBytes\":83886080,\"ports\"");
         StringWriter screen = new StringWriter();
         Console terminal = new Console(
-                new PrintWriter(screen), new PrintWriter(new StringWriter()), question -> Optional.empty(), true);
+                new PrintWriter(screen),
+                new PrintWriter(new StringWriter()),
+                question -> Optional.empty(),
+                OptionalInt.of(120));
 
         shell.run(terminal, "keeper", "ps", "--data", folder.toString());
 

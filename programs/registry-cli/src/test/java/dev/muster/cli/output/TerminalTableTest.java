@@ -11,11 +11,12 @@ import java.io.StringWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tables on a terminal fit 120 columns. */
+/** Tables on a terminal fit its width, or 120 columns if it is narrower. */
 final class TerminalTableTest {
     private static final Columns<List<String>> COLUMNS = Columns.<List<String>>none()
             .text("NAME", row -> row.get(0))
@@ -26,6 +27,7 @@ final class TerminalTableTest {
 
     private final StringWriter data = new StringWriter();
     private final StringWriter messages = new StringWriter();
+    private int width = 80;
 
     @Test
     void tableThatJustFitsIsComplete() {
@@ -47,6 +49,20 @@ final class TerminalTableTest {
         list(Format.TABLE, true, name, "eu", "f", "the node has not answered within five seconds");
         assertThat(data.toString().lines().skip(1))
                 .containsExactly(name + "  the node has not answered", " ".repeat(92) + "within five seconds");
+    }
+
+    @Test
+    void nameThatIsTooLongContinuesAfterOneOfItsParts() {
+        String kind = "k".repeat(110);
+        list(Format.TABLE, true, "a", "eu", "f", "client:" + kind);
+        assertThat(data.toString().lines().skip(1)).containsExactly("a     client:", "      " + kind);
+    }
+
+    @Test
+    void wideTerminalIsUsedWhole() {
+        width = 200;
+        list(Format.TABLE, true, "a", "eu", "f".repeat(183), "why");
+        assertThat(data.toString().lines()).hasSize(2).allMatch(line -> line.length() == 200);
     }
 
     @Test
@@ -102,6 +118,10 @@ final class TerminalTableTest {
     private Output output(Format format, boolean terminal) {
         return new Output(
                 format,
-                new Console(new PrintWriter(data), new PrintWriter(messages), question -> Optional.empty(), terminal));
+                new Console(
+                        new PrintWriter(data),
+                        new PrintWriter(messages),
+                        question -> Optional.empty(),
+                        terminal ? OptionalInt.of(width) : OptionalInt.empty()));
     }
 }
