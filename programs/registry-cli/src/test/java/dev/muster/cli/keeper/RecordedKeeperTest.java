@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Timeout;
@@ -87,7 +88,7 @@ final class RecordedKeeperTest {
                 new PrintWriter(shell.data),
                 new PrintWriter(shell.messages),
                 question -> Optional.empty(),
-                command.isOnTerminal());
+                command.isOnTerminal() ? OptionalInt.of(120) : OptionalInt.empty());
         int exitCode = shell.run(console, words.toArray(String[]::new));
         return new Run(exitCode, shell.data.toString(), shell.messages.toString());
     }
