@@ -7,7 +7,8 @@ import dev.muster.core.hash.Fingerprint;
 import dev.muster.v1.AccessBackupNeed;
 import dev.muster.v1.BackupNeed;
 import dev.muster.v1.EventType;
-import java.util.OptionalLong;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,18 +70,18 @@ public final class CriticalChanges {
     }
 
     /**
-     * Returns the time of the first retained event after a revision that shows a critical change or a change of access; empty if there is
-     * none. Reads all retained events.
+     * Returns the time in milliseconds of each critical change and each change of access that still has its event, by revision. Reads all
+     * retained events.
      */
-    public static OptionalLong firstChangeMillis(RegistryState state, long afterRevision) {
+    public static NavigableMap<Long, Long> timesByRevision(RegistryState state) {
+        NavigableMap<Long, Long> times = new TreeMap<>();
         EventRing events = state.events();
         for (EventRecord event : events.from(events.firstSequence())) {
-            if ((isCritical(event) || event.hasType(EventType.EVENT_TYPE_ACCESS_CHANGED))
-                    && revision(event, 0) > afterRevision) {
-                return OptionalLong.of(event.timeMillis());
+            if (isCritical(event) || event.hasType(EventType.EVENT_TYPE_ACCESS_CHANGED)) {
+                times.putIfAbsent(revision(event, 0), event.timeMillis());
             }
         }
-        return OptionalLong.empty();
+        return times;
     }
 
     private static long revision(@Nullable EventRecord event, long without) {

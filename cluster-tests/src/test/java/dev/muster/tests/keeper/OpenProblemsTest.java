@@ -133,6 +133,16 @@ final class OpenProblemsTest {
         }
     }
 
+    @Test
+    @ClusterTest(embedded = true, settings = "http.hosts=unsaved.example.com")
+    void aSilentNodeDoesNotEndTheWarningAboutAMissingBackup(TestCluster cluster) {
+        assertThat(muster(cluster, "keys", "create", "invoice").exitCode()).isZero();
+
+        cluster.followers().get(0).kill();
+
+        assertThat(problems(cluster.client())).extracting(Problem::kind).contains("node-unreachable", "backup");
+    }
+
     private static List<Problem> problems(MusterClient client) {
         return client.health().problems(Consistency.LINEARIZABLE).entries();
     }

@@ -55,7 +55,7 @@ public final class FleetProblems {
      * @param nodeHosts the host of each member, by the name of the node
      * @param ofNodes the problems that the nodes have found; those of a node whose host is in maintenance get the lowest
      *     severity, unless they make writes fail
-     * @param sentBackups the newest backup that each member has sent; empty if that is unknown for one of them, or needs no report
+     * @param sentBackups the newest backup that each answering member has sent; empty if the members were not asked, or need no backup
      */
     public static List<Problem> of(
             VisibleFleet view,

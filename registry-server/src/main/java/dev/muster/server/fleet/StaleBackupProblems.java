@@ -11,7 +11,9 @@ import dev.muster.v1.ProblemKind;
 import dev.muster.v1.Severity;
 import java.time.Duration;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Finds the backups that lack a change which a restore must not undo, by the rules of {@link BackupCoverage}. Stateless. */
@@ -21,7 +23,7 @@ final class StaleBackupProblems {
 
     private StaleBackupProblems() {}
 
-    /** Returns the problems. {@code sent} has the newest backup that each member has sent, and is empty if one of them is unknown. */
+    /** Returns the problems. {@code sent} has the newest backup that each member has sent; if it is empty, a missing backup is not reported. */
     static List<Problem.Builder> of(VisibleFleet view, List<BackupCoverage.Sent> sent) {
         if (!view.mayRead(BackupProblems.BACKUPS)) {
             return List.of();
@@ -35,20 +37,27 @@ final class StaleBackupProblems {
                 new BackupCoverage.Need(need.getRevision(), need.getExact(), need.getFingerprint(), need.getChanged());
         BackupCoverage.Need access = BackupCoverage.Need.ofAccess(
                 need.getAccess().getRevision(), need.getAccess().getFingerprint());
+        List<BackupCoverage.Gap> ofKeyspaces = BackupCoverage.ofKeyspaces(keyspaces, reports, sent).stream()
+                .filter(gap -> gap.reason() != BackupCoverage.Reason.NO_BACKUP || !sent.isEmpty())
+                .toList();
+        List<BackupCoverage.Gap> ofAccess = BackupCoverage.ofAccess(access, reports);
+        if (ofKeyspaces.isEmpty() && ofAccess.isEmpty()) {
+            return List.of();
+        }
+        NavigableMap<Long, Long> times = CriticalChanges.timesByRevision(view.state());
         return Stream.concat(
-                        BackupCoverage.ofKeyspaces(keyspaces, reports, sent).stream()
-                                .filter(gap -> gap.reason() != BackupCoverage.Reason.NO_BACKUP || !sent.isEmpty())
-                                .map(gap -> describe(view, "keyspaces", gap)),
-                        BackupCoverage.ofAccess(access, reports).stream().map(gap -> describe(view, "access", gap)))
+                        ofKeyspaces.stream().map(gap -> describe(view, "keyspaces", gap, times)),
+                        ofAccess.stream().map(gap -> describe(view, "access", gap, times)))
                 .toList();
     }
 
-    private static Problem.Builder describe(VisibleFleet view, String change, BackupCoverage.Gap gap) {
-        OptionalLong since = CriticalChanges.firstChangeMillis(
-                view.state(),
-                gap.directory().map(BackupCoverage.Report::revision).orElse(0L));
+    private static Problem.Builder describe(
+            VisibleFleet view, String change, BackupCoverage.Gap gap, NavigableMap<Long, Long> changeTimes) {
+        long saved = gap.directory().map(BackupCoverage.Report::revision).orElse(0L);
+        Optional<Long> since =
+                Optional.ofNullable(changeTimes.higherEntry(saved)).map(Map.Entry::getValue);
         boolean isExpected = switch (gap.reason()) {
-            case BEHIND -> since.isPresent() && view.journal().nowMillis() - since.getAsLong() < SAVING_TIME.toMillis();
+            case BEHIND -> since.isPresent() && view.journal().nowMillis() - since.get() < SAVING_TIME.toMillis();
             case OLD_PROGRAM -> true;
             case NO_BACKUP -> false;
         };

@@ -231,7 +231,7 @@ final class FleetProblemsTest extends FleetFixture {
         assertThat(problems()).singleElement().asString().startsWith("warning backup: no backup is known to contain");
 
         sent = List.of();
-        assertThat(problems()).as("while a node has not answered").isEmpty();
+        assertThat(problems()).as("if the members were not asked").isEmpty();
         sent = List.of(none, new BackupCoverage.Sent(replica.state().revision(), 0));
         assertThat(problems()).isEmpty();
     }

@@ -133,14 +133,16 @@ public final class ProblemsGrpcService extends ProblemsGrpc.ProblemsImplBase {
         return answer.build();
     }
 
-    /** Returns the backups that the members have sent, or none unless each member has reported its own. */
+    /**
+     * Returns the backups that the answering members have sent. A silent member counts as having sent none, so that its silence does not
+     * end the warning about a missing backup.
+     */
     private static List<BackupCoverage.Sent> sentBackups(List<ListProblemsResponse> answers) {
-        return answers.stream().allMatch(ListProblemsResponse::hasSentBackup)
-                ? answers.stream()
-                        .map(ListProblemsResponse::getSentBackup)
-                        .map(backup -> new BackupCoverage.Sent(backup.getRevision(), backup.getFingerprint()))
-                        .toList()
-                : List.of();
+        return answers.stream()
+                .filter(ListProblemsResponse::hasSentBackup)
+                .map(ListProblemsResponse::getSentBackup)
+                .map(backup -> new BackupCoverage.Sent(backup.getRevision(), backup.getFingerprint()))
+                .toList();
     }
 
     private boolean seesAll(Caller caller) {
