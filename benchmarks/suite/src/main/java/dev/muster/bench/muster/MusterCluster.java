@@ -46,10 +46,10 @@ import org.jspecify.annotations.Nullable;
 /** A cluster of Muster nodes, started by the launcher with its AOT cache and its default timeouts. */
 public final class MusterCluster implements Cluster {
     private static final int MAX_NODES = 5;
+    private static final List<String> BRIDGES = List.of("--eureka=on", "--xds=on");
 
     /** Three nodes, with the bridges for Eureka and xDS. */
-    public static final Kind KIND =
-            new MusterKind("Muster", "muster.launcher", Ports.NODES, List.of("--eureka=on", "--xds=on"));
+    public static final Kind KIND = new MusterKind("Muster", "muster.launcher", Ports.NODES, BRIDGES);
 
     /** Three nodes with the bridges that have long lists. */
     public static final Kind WITH_LISTS =
@@ -61,8 +61,11 @@ public final class MusterCluster implements Cluster {
     /** Five nodes. */
     public static final Kind FIVE_NODES = new MusterKind("Muster, 5 nodes", "muster.launcher", MAX_NODES, List.of());
 
-    /** Three nodes of the previous release. Only {@link #javaClients} and {@link #writers} are of that release, too. */
-    public static final Kind PREVIOUS = new MusterKind("previous release", "previous.launcher", Ports.NODES, List.of());
+    /**
+     * Three nodes of the previous release, with the settings of {@link #KIND}. Only {@link #javaClients} and {@link #writers} are of that
+     * release, too.
+     */
+    public static final Kind PREVIOUS = new MusterKind("previous release", "previous.launcher", Ports.NODES, BRIDGES);
 
     private static final int BASE = FreePorts.forNodes(MAX_NODES);
     private static final int HTTP_OFFSET = 2;

@@ -41,7 +41,7 @@ final class SharedClusterSuite implements Suite {
     SharedClusterSuite(Scale scale, Predicate<String> wants) {
         Parts suites = new Parts(Suite.all(scale), wants);
         this.parts = Stream.of(
-                        suites.of(List.of(FleetRows.IDLE), WITH_PEERS),
+                        suites.of(List.of(FleetRows.IDLE), ALL),
                         suites.of(List.of(FleetRows.COMMAND), RELEASES_AND_ETCD),
                         // The first load, because it needs nodes that are cold and empty.
                         suites.of(FleetRows.firstMinute(scale).workloads(), ALL),
