@@ -56,6 +56,12 @@ make_archives() {
   # This command uses TLS, and preloads the classes for plaintext.
   MUSTER_JAVA_OPTS="$quiet $write=cli-$archive_name.new" MUSTER_CACERT=$work/tls/ca.pem \
     "$home/bin/muster" services get training --endpoints "$endpoints" >"$work/cli.log" 2>&1 || fail_training
+  # The first node loses its leader, so that its archive contains the code of a failover. The write waits for a new leader and fails.
+  "$home/bin/muster" leader transfer n2 --endpoints "$endpoints" >"$work/cli.log" 2>&1 || fail_training
+  { kill -KILL "${servers[1]}" && wait "${servers[1]}"; } 2>/dev/null || true
+  servers=("${servers[0]}")
+  "$home/bin/muster" services register training/b --endpoint http://127.0.0.1:80 --timeout 1s --endpoints "$endpoints" \
+    >"$work/cli.log" 2>&1 || true
   kill "${servers[@]}"
   wait "${servers[@]}" || true
   servers=()
