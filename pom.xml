@@ -67,47 +67,48 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
+    <!-- The release for code that runs inside the JVMs of services: the libraries, and the tests' stand-ins for services. -->
+    <services.java.release>17</services.java.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <grpc.version>1.85.1</grpc.version>
+    <grpc.version>1.86.0</grpc.version>
     <!-- The newest plugin with a complete set of executables on Maven Central. -->
-    <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protoc-gen-grpc-java.version>1.86.0</protoc-gen-grpc-java.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <!-- Generated code needs a protobuf that is not older than itself: the oldest that a supported platform manages. -->
     <protoc.version>4.32.1</protoc.version>
-    <netty.version>4.2.21.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <prometheus.version>1.10.0</prometheus.version>
     <guava.version>33.8.0-jre</guava.version>
     <jspecify.version>1.0.1</jspecify.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.8</logback.version>
+    <logback.version>1.6.10</logback.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <picocli.version>4.7.7</picocli.version>
-    <asm.version>9.10.1</asm.version>
+    <asm.version>9.11.1</asm.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <gson.version>2.14.0</gson.version>
-    <junit.version>5.14.1</junit.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <gson.version>2.15.0</gson.version>
+    <junit.version>5.14.5</junit.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <assertj.version>3.27.7</assertj.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jacoco.version>0.8.16</jacoco.version>
-    <archunit.version>1.5.0</archunit.version>
-    <!-- The newest Error Prone that loads on JDK 17: one version gives the same findings everywhere. It more than doubles
-         the time of the compiler, so only the profile "checks" runs it. -->
-    <errorprone.version>2.42.0</errorprone.version>
-    <error_prone_annotations.version>2.52.0</error_prone_annotations.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <!-- The null checks need a newer compiler than that of JDK 17, see the profile below. -->
-    <nullaway.severity>OFF</nullaway.severity>
+    <archunit.version>1.5.1</archunit.version>
+    <!-- Error Prone more than doubles the time of the compiler, so only the profile "checks" runs it. -->
+    <errorprone.version>2.54.0</errorprone.version>
+    <!-- A long template is easier to read as a named constant than inside its only call. -->
+    <errorprone.options>-Xep:InlineFormatString:OFF</errorprone.options>
+    <error_prone_annotations.version>2.54.0</error_prone_annotations.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
-    <protobuf-maven-plugin.version>5.1.8</protobuf-maven-plugin.version>
-    <spotless-maven-plugin.version>3.11.0</spotless-maven-plugin.version>
+    <protobuf-maven-plugin.version>5.1.14</protobuf-maven-plugin.version>
+    <spotless-maven-plugin.version>3.12.0</spotless-maven-plugin.version>
     <cyclonedx-maven-plugin.version>2.9.3</cyclonedx-maven-plugin.version>
-    <surefire.version>3.6.1</surefire.version>
+    <surefire.version>3.7.0</surefire.version>
 
     <!-- The libraries for users set this to false. PublishedModulesTest compares them with the documentation. -->
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -400,27 +401,27 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
           <executions>
             <execution>
               <!-- A program's module names this plugin: the distribution then knows which jars the program needs. -->
@@ -447,7 +448,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
           <configuration>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
@@ -533,12 +534,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.7.0</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>flatten-maven-plugin</artifactId>
-          <version>1.8.0</version>
+          <version>1.10.2</version>
           <configuration>
             <flattenMode>ossrh</flattenMode>
             <outputDirectory>${project.build.directory}</outputDirectory>
@@ -547,6 +548,31 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>tools</id>
+            <inherited>false</inherited>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion>
+                  <version>25</version>
+                  <message>The build runs on Java ${java.version} (expected: JDK 25 or newer); set JAVA_HOME to such a JDK.</message>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>3.10</version>
+                  <message>The build runs on Maven ${maven.version} (expected: 3.10 or newer); use ./mvnw.</message>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <!-- Users get POMs with the dependencies of the library only, without this file and the versions that it manages. -->
         <groupId>org.codehaus.mojo</groupId>
@@ -564,7 +590,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
-        <version>3.4.0</version>
+        <version>3.5.0</version>
         <executions>
           <execution>
             <id>sources</id>
@@ -688,7 +714,7 @@
                 <compilerArgs combine.children="append">
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:${nullaway.severity} -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* ${errorprone.options} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
                 </compilerArgs>
                 <annotationProcessorPaths>
                   <path>
@@ -713,7 +739,7 @@
                       <arg>-Werror</arg>
                       <arg>-XDcompilePolicy=simple</arg>
                       <arg>--should-stop=ifError=FLOW</arg>
-                      <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF</arg>
+                      <arg>-Xplugin:ErrorProne ${errorprone.options} -Xep:NullAway:OFF</arg>
                     </compilerArgs>
                   </configuration>
                 </execution>
@@ -755,12 +781,6 @@
                 </goals>
                 <configuration>
                   <rules>
-                    <requireMavenVersion>
-                      <version>3.9</version>
-                    </requireMavenVersion>
-                    <requireJavaVersion>
-                      <version>17</version>
-                    </requireJavaVersion>
                     <dependencyConvergence/>
                     <requireUpperBoundDeps/>
                     <banDuplicatePomDependencyVersions/>
@@ -778,15 +798,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <id>null-checks</id>
-      <activation>
-        <jdk>[22,)</jdk>
-      </activation>
-      <properties>
-        <nullaway.severity>ERROR</nullaway.severity>
-      </properties>
     </profile>
     <profile>
       <!-- Further versions of the libraries that programs use: ./mvnw verify -Pplatforms -->

@@ -185,7 +185,7 @@
       <!-- Only the script axe.min.js in it, which finds barriers on pages. -->
       <groupId>com.deque.html.axe-core</groupId>
       <artifactId>selenium</artifactId>
-      <version>4.11.1</version>
+      <version>4.14.1</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>

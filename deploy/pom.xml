@@ -185,7 +185,7 @@
              an execution that needs it. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.4</version>
+        <version>3.8.1</version>
         <executions>
           <execution>
             <id>openapi</id>
@@ -348,7 +348,7 @@
           <!-- The schema of cert-manager. The test reads only the types of its fields, and needs no parser. -->
           <groupId>io.fabric8</groupId>
           <artifactId>certmanager-model</artifactId>
-          <version>7.9.0</version>
+          <version>8.0.0</version>
           <scope>test</scope>
           <exclusions>
             <exclusion>

@@ -12,8 +12,8 @@
   <name>Muster :: examples</name>
 
   <properties>
-    <spring-boot.version>4.2.0</spring-boot.version>
-    <spring-cloud.version>2026.0.0</spring-cloud.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <spring-cloud.version>2026.0.1</spring-cloud.version>
     <!-- The versions are those of Spring. -->
     <enforcer.skip>true</enforcer.skip>
   </properties>

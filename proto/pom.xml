@@ -13,6 +13,7 @@
   <description>The messages and gRPC services of Muster.</description>
 
   <properties>
+    <maven.compiler.release>${services.java.release}</maven.compiler.release>
     <maven.deploy.skip>false</maven.deploy.skip>
   </properties>
 

@@ -13,6 +13,7 @@
   <name>Muster :: client classes</name>
 
   <properties>
+    <maven.compiler.release>${services.java.release}</maven.compiler.release>
     <!-- The versions that Spring gRPC 0.12 manages, for Spring Boot 3.5. No supported platform has older ones. -->
     <oldest.grpc.version>1.76.0</oldest.grpc.version>
     <oldest.protobuf.version>${protoc.version}</oldest.protobuf.version>

@@ -33,7 +33,7 @@ jobs:
     permissions:
       contents: write
     # Container and variables are those of run.yml, so the image gets the C library with which it was tested.
-    container: node:20-bookworm
+    container: node:26-bookworm
     env:
       GIT_CONFIG_COUNT: 1
       GIT_CONFIG_KEY_0: safe.directory
@@ -46,7 +46,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - run: .ci/release tools
       - run: .ci/release build
       - run: .ci/release draft

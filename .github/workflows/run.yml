@@ -28,7 +28,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: ${{ inputs.minutes }}
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       # Tests create namespaces and FUSE file systems, and leave orphans that a first process has to collect.
       options: --privileged --init --shm-size 4g
     env:
@@ -49,8 +49,8 @@ jobs:
           distribution: temurin
           # The last one is the default.
           java-version: |
-            25
             17
+            25
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

@@ -14,8 +14,8 @@
   <description>The Eureka server with its own class path, without classes of Muster. The cluster tests also compare the bridge with it.</description>
 
   <properties>
-    <spring-boot.version>4.2.0</spring-boot.version>
-    <spring-cloud.version>2026.0.0</spring-cloud.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <spring-cloud.version>2026.0.1</spring-cloud.version>
     <!-- The dependencies of Eureka do not satisfy the rules of this project. -->
     <enforcer.skip>true</enforcer.skip>
   </properties>

@@ -13,12 +13,13 @@
   <name>Muster :: benchmarks</name>
 
   <properties>
+    <!-- The release with which the figures of docs/reference/performance.md were measured. -->
     <zookeeper.version>3.9.5</zookeeper.version>
-    <metrics.version>4.2.30</metrics.version>
+    <metrics.version>4.2.40</metrics.version>
     <jmh.version>1.37</jmh.version>
-    <curator.version>5.7.1</curator.version>
-    <jetcd.version>0.8.6</jetcd.version>
-    <snappy.version>1.1.10.7</snappy.version>
+    <curator.version>5.9.0</curator.version>
+    <jetcd.version>0.8.7</jetcd.version>
+    <snappy.version>1.1.10.13</snappy.version>
   </properties>
 
   <dependencies>
@@ -180,11 +181,6 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <protoc kind="binary-maven">
-            <groupId>com.google.protobuf</groupId>
-            <artifactId>protoc</artifactId>
-            <version>${protobuf.version}</version>
-          </protoc>
           <sourceDirectories>
             <sourceDirectory>src/main/proto</sourceDirectory>
           </sourceDirectories>

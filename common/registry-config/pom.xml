@@ -14,6 +14,7 @@
   <description>Reads the configuration files of Muster.</description>
 
   <properties>
+    <maven.compiler.release>${services.java.release}</maven.compiler.release>
     <maven.deploy.skip>false</maven.deploy.skip>
   </properties>
 

@@ -13,6 +13,11 @@
   <name>Muster :: heap</name>
   <description>Finds what holds the memory in a heap dump.</description>
 
+  <properties>
+    <!-- Some test classes also run as services on the oldest supported JVM. -->
+    <maven.compiler.testRelease>${services.java.release}</maven.compiler.testRelease>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>

@@ -14,6 +14,7 @@
   <description>TLS files of Muster that are reloaded when they change.</description>
 
   <properties>
+    <maven.compiler.release>${services.java.release}</maven.compiler.release>
     <maven.deploy.skip>false</maven.deploy.skip>
   </properties>
 

@@ -12,6 +12,10 @@
   <artifactId>test-support</artifactId>
   <name>Muster :: support for tests</name>
 
+  <properties>
+    <maven.compiler.release>${services.java.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>

@@ -14,6 +14,7 @@
   <description>The Java client of the Muster service registry. Contains its own gRPC and Protocol Buffers.</description>
 
   <properties>
+    <maven.compiler.release>${services.java.release}</maven.compiler.release>
     <maven.deploy.skip>false</maven.deploy.skip>
     <!-- registry-client-classes compiles the sources. They are named here for the jars of sources and Javadoc. -->
     <maven.main.skip>true</maven.main.skip>

@@ -14,10 +14,11 @@
   <description>Keeps the locks of ShedLock in a Muster registry.</description>
 
   <properties>
+    <maven.compiler.release>${services.java.release}</maven.compiler.release>
     <maven.deploy.skip>false</maven.deploy.skip>
     <!-- The oldest supported version. Applications bring their own. -->
     <shedlock.version>6.10.0</shedlock.version>
-    <newest.shedlock.version>7.10.1</newest.shedlock.version>
+    <newest.shedlock.version>7.12.0</newest.shedlock.version>
   </properties>
 
   <dependencies>

@@ -14,6 +14,7 @@
   <description>Registers Spring Boot applications in a Muster registry, and finds others.</description>
 
   <properties>
+    <maven.compiler.release>${services.java.release}</maven.compiler.release>
     <maven.deploy.skip>false</maven.deploy.skip>
     <!-- The oldest supported versions. Applications bring their own. -->
     <spring-boot.version>3.5.16</spring-boot.version>

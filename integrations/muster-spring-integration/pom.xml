@@ -14,11 +14,12 @@
   <description>A lock registry for Spring Integration that keeps its locks in a Muster registry.</description>
 
   <properties>
+    <maven.compiler.release>${services.java.release}</maven.compiler.release>
     <maven.deploy.skip>false</maven.deploy.skip>
     <!-- The oldest supported version, of Spring Boot 3.5. Applications bring their own. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <logback.version>1.5.34</logback.version>
-    <newest.spring-integration.version>7.2.0</newest.spring-integration.version>
+    <newest.spring-integration.version>7.2.1</newest.spring-integration.version>
   </properties>
 
   <dependencyManagement>

@@ -12,6 +12,11 @@
   <artifactId>registry-keeper</artifactId>
   <name>Muster :: keeper</name>
 
+  <properties>
+    <!-- Some test classes also run as services on the oldest supported JVM. -->
+    <maven.compiler.testRelease>${services.java.release}</maven.compiler.testRelease>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.muster</groupId>

@@ -14,6 +14,7 @@
   <description>The Java client of the Muster service registry, with the generated classes of its protocol and gRPC.</description>
 
   <properties>
+    <maven.compiler.release>${services.java.release}</maven.compiler.release>
     <maven.deploy.skip>false</maven.deploy.skip>
   </properties>
 

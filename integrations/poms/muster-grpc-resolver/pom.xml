@@ -14,6 +14,7 @@
   <description>Connects gRPC channels to the services in a Muster registry, by name. Brings neither gRPC nor Protocol Buffers.</description>
 
   <properties>
+    <maven.compiler.release>${services.java.release}</maven.compiler.release>
     <maven.deploy.skip>false</maven.deploy.skip>
   </properties>
 

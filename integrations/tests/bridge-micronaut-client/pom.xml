@@ -14,6 +14,7 @@
   <description>An application with Micronaut's client of Consul, for the tests of the bridges. Contains nothing of Muster.</description>
 
   <properties>
+    <maven.compiler.release>${services.java.release}</maven.compiler.release>
     <micronaut.version>4.9.4</micronaut.version>
     <micronaut-discovery.version>4.7.2</micronaut-discovery.version>
     <logback.version>1.5.18</logback.version>

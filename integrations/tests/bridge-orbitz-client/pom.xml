@@ -14,6 +14,7 @@
   <description>An application that reads services with Orbitz's client of Consul, for the tests of the bridges. Contains nothing of Muster.</description>
 
   <properties>
+    <maven.compiler.release>${services.java.release}</maven.compiler.release>
     <!-- The versions are those of the client. -->
     <enforcer.skip>true</enforcer.skip>
   </properties>

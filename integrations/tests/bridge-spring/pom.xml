@@ -15,6 +15,7 @@
   <description>An application with the clients of other registries, for the tests of the bridges, and one with a leak, for those of the keeper. Contains nothing of Muster.</description>
 
   <properties>
+    <maven.compiler.release>${services.java.release}</maven.compiler.release>
     <!-- The oldest supported versions. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-cloud.version>2025.0.0</spring-cloud.version>

@@ -13,9 +13,9 @@
   <name>Muster :: Spring Boot starter, beside Eureka</name>
 
   <properties>
-    <spring-boot.version>4.2.0</spring-boot.version>
-    <spring-cloud.version>2026.0.0</spring-cloud.version>
-    <spring-boot-admin.version>4.1.5</spring-boot-admin.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <spring-cloud.version>2026.0.1</spring-cloud.version>
+    <spring-boot-admin.version>4.2.0</spring-boot-admin.version>
     <!-- The versions are those of Spring. -->
     <enforcer.skip>true</enforcer.skip>
   </properties>
@@ -83,7 +83,7 @@
     <dependency>
       <groupId>org.springframework.retry</groupId>
       <artifactId>spring-retry</artifactId>
-      <version>2.0.12</version>
+      <version>2.0.13</version>
       <scope>test</scope>
     </dependency>
     <dependency>

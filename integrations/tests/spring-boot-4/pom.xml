@@ -15,8 +15,8 @@
 
   <properties>
     <!-- The newest supported versions. The starter is compiled with the oldest, and each module here has others. -->
-    <spring-boot.version>4.2.0</spring-boot.version>
-    <spring-cloud.version>2026.0.0</spring-cloud.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <spring-cloud.version>2026.0.1</spring-cloud.version>
     <!-- Who builds these modules wants all their tests. -->
     <test.tags>!timed</test.tags>
     <!-- The versions are those of Spring. -->
@@ -76,7 +76,7 @@
     <dependency>
       <groupId>org.springframework.retry</groupId>
       <artifactId>spring-retry</artifactId>
-      <version>2.0.12</version>
+      <version>2.0.13</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -14,6 +14,7 @@
   <description>Spring Cloud Gateway with the starter, for the cluster tests.</description>
 
   <properties>
+    <maven.compiler.release>${services.java.release}</maven.compiler.release>
     <!-- The oldest supported versions. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-cloud.version>2025.0.3</spring-cloud.version>

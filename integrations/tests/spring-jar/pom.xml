@@ -14,6 +14,7 @@
   <description>An executable jar with Actuator and the starter, for the cluster tests.</description>
 
   <properties>
+    <maven.compiler.release>${services.java.release}</maven.compiler.release>
     <!-- The oldest supported version. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <logback.version>1.5.34</logback.version>

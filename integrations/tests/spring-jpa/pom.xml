@@ -15,6 +15,7 @@
   <description>The tests of @MusterId, and an application that inserts rows for the cluster tests.</description>
 
   <properties>
+    <maven.compiler.release>${services.java.release}</maven.compiler.release>
     <!-- The oldest supported versions. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <!-- The versions are those of Spring. -->

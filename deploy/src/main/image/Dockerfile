@@ -2,7 +2,7 @@
 # An image of Muster on top of a base image. Run "docker build -t muster:VERSION ." in the folder of the distribution.
 # See docs/operating/install.md#containers.
 
-# Any image with Java 17 or newer, bash and setsid.
+# Any image with Java 25 or newer, bash and setsid.
 ARG BASE=eclipse-temurin:25-jre
 FROM $BASE
 

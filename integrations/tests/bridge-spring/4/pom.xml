@@ -13,7 +13,7 @@
 
   <properties>
     <!-- The newest supported versions. The application is compiled with the oldest. -->
-    <spring-boot.version>4.2.0</spring-boot.version>
-    <spring-cloud.version>2026.0.0</spring-cloud.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <spring-cloud.version>2026.0.1</spring-cloud.version>
   </properties>
 </project>

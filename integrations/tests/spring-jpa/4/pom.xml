@@ -12,7 +12,7 @@
   <name>Muster :: application with JPA and Spring Boot 4</name>
 
   <properties>
-    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <test.tags>system</test.tags>
   </properties>
 

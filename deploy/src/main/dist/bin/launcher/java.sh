@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Finds the locale and the JDK for a program. The launcher sources this file, and hosts.sh sends it to each host.
 
-least=17
+least=25
 
 # The functions that run at every start return results in variables, because each $(...) takes two milliseconds.
 
@@ -25,7 +25,7 @@ find_locale() {
   fi
 }
 
-# Sets REPLY to the feature version of the JDK in a folder (17, 25), or to 0 if there is none. Runs the JDK only if it
+# Sets REPLY to the feature version of the JDK in a folder (25, 27), or to 0 if there is none. Runs the JDK only if it
 # has no release file.
 feature() {
   local text=''

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: Apache-2.0
-# Trains the AOT caches, which are class data archives before JDK 25. bin/muster sources this file for "muster archive".
+# Trains the AOT caches. bin/muster sources this file for "muster archive".
 # shellcheck disable=SC2154 # bin/muster sets home, and its functions find_java and use_archives set the other variables.
 
 # Prints options that exclude methods from compilation during training. Only a start without an archive calls them
@@ -39,7 +39,7 @@ make_archives() {
   cd "$home/cds" || exit
   for node in n1 n2; do
     options=-XX:TieredStopAtLevel=1
-    if [[ $node == n1 ]]; then options="$quiet $write=server-$archive_name.new $(exclude_from_training)"; fi
+    if [[ $node == n1 ]]; then options="$quiet -XX:AOTCacheOutput=server-$archive_name.new $(exclude_from_training)"; fi
     MUSTER_JAVA_OPTS=$options "$home/bin/muster" server --node="$node" --data="$work/$node" \
       --listen="127.0.0.1:$((port + 10 * (${node#n} - 1)))" --peers="$peers" \
       --tls.mode=prefer --tls.ca="$work/tls/ca.pem" --tls.cert="$work/tls/$node.pem" --tls.key="$work/tls/$node-key.pem" \
@@ -54,7 +54,7 @@ make_archives() {
   "$home/bin/muster" tour list-classes initialized.new >preload.new 2>"$work/cli.log" || fail_training
   mv -f preload.new "preload-$archive_name.txt"
   # This command uses TLS, and preloads the classes for plaintext.
-  MUSTER_JAVA_OPTS="$quiet $write=cli-$archive_name.new" MUSTER_CACERT=$work/tls/ca.pem \
+  MUSTER_JAVA_OPTS="$quiet -XX:AOTCacheOutput=cli-$archive_name.new" MUSTER_CACERT=$work/tls/ca.pem \
     "$home/bin/muster" services get training --endpoints "$endpoints" >"$work/cli.log" 2>&1 || fail_training
   # The first node loses its leader, so that its archive contains the code of a failover. The write waits for a new leader and fails.
   "$home/bin/muster" leader transfer n2 --endpoints "$endpoints" >"$work/cli.log" 2>&1 || fail_training

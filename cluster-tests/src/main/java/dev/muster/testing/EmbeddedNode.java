@@ -104,7 +104,7 @@ final class EmbeddedNode implements RunningNode {
 
     /** Has the first of these founders start an election as soon as all of them can vote. */
     static void electFirst(List<EmbeddedNode> founders) {
-        var unused = CompletableFuture.allOf(
+        var _ = CompletableFuture.allOf(
                         founders.stream().map(node -> node.server).toArray(CompletableFuture<?>[]::new))
                 .thenRun(founders.get(0)::startFirstElection);
     }

@@ -45,7 +45,7 @@ public final class SteadyWrites implements AutoCloseable {
 
     static SteadyWrites start(MusterClient client, WriteOutcomes outcomes, int perSecond) {
         SteadyWrites writes = new SteadyWrites(client, outcomes);
-        var unused = writes.clock.scheduleAtFixedRate(
+        var _ = writes.clock.scheduleAtFixedRate(
                 writes::write, 0, TimeUnit.SECONDS.toNanos(1) / perSecond, TimeUnit.NANOSECONDS);
         return writes;
     }
@@ -80,7 +80,7 @@ public final class SteadyWrites implements AutoCloseable {
         InstanceKey key = InstanceKey.of("load-" + count % SERVICES, "s" + number + "-" + count);
         long start = System.nanoTime();
         inFlight.incrementAndGet();
-        var unused = client.writeAsync(Change.register(ServiceInstance.of(key).endpoint("grpc", "10.0.0.1", 8080)))
+        var _ = client.writeAsync(Change.register(ServiceInstance.of(key).endpoint("grpc", "10.0.0.1", 8080)))
                 .whenComplete((result, failure) -> {
                     recordOutcome(key, start, result, failure);
                     inFlight.decrementAndGet();

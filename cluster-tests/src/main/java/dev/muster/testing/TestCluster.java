@@ -195,7 +195,7 @@ public final class TestCluster implements AutoCloseable {
                 .flatMap(node -> node.findStatus().map(status -> new Answer(node, status)).stream())
                 .filter(answer -> answer.status().role() == NodeRole.LEADER
                         && answer.status().ready())
-                .max(Comparator.comparing(answer -> answer.status().term()))
+                .max(Comparator.comparingLong(answer -> answer.status().term()))
                 .map(Answer::node);
     }
 
@@ -441,7 +441,7 @@ public final class TestCluster implements AutoCloseable {
         all.stream().filter(Workload.class::isInstance).forEach(TestCluster::closeResource);
         ExecutorService closers = Executors.newCachedThreadPool();
         all.stream().filter(resource -> !(resource instanceof Workload)).forEach(resource -> {
-            var unused = closers.submit(() -> closeResource(resource));
+            var _ = closers.submit(() -> closeResource(resource));
         });
         closers.shutdown();
         await("all resources of the test are closed")

@@ -80,7 +80,7 @@ public final class InProcessCli {
                 new Class<?>[] {connectorType},
                 (proxy, method, arguments) -> call(() -> connect.invoke(null, arguments)));
         Object signal = call(() -> signalType.getDeclaredConstructor().newInstance());
-        var unused = stop.thenRun(() -> call(() -> method(signalType, "request").invoke(signal)));
+        var _ = stop.thenRun(() -> call(() -> method(signalType, "request").invoke(signal)));
         LongSupplier nanoTime = System::nanoTime;
         return (Program) call(() -> program.newInstance(environment, console, connector, signal, nanoTime));
     }

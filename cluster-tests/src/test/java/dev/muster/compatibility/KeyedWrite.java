@@ -34,7 +34,7 @@ final class KeyedWrite {
         ManagedChannel channel =
                 ManagedChannelBuilder.forTarget(endpoint).usePlaintext().build();
         try {
-            var unused = RegistryGrpc.newBlockingStub(channel)
+            var _ = RegistryGrpc.newBlockingStub(channel)
                     .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
                     .register(REQUEST);
         } finally {

@@ -131,7 +131,7 @@ public final class SampleData {
                         .setHost("10.0.2.1")
                         .setPort(25))
                 .build();
-        var unused = RegistryGrpc.newBlockingStub(channel)
+        var _ = RegistryGrpc.newBlockingStub(channel)
                 .register(RegisterRequest.newBuilder()
                         .setInstance(mail)
                         .setLease(leases.grant(request).getLease())

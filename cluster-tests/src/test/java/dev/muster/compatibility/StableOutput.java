@@ -39,7 +39,7 @@ final class StableOutput {
             maskFields(document, varying);
             documents.add(document.toString());
         });
-        return documents;
+        return List.copyOf(documents);
     }
 
     /** Returns one line for each difference. Only JSON may have more than the recording, and only further fields. */
@@ -61,7 +61,7 @@ final class StableOutput {
                 found.add(after + " (expected: " + before + ")");
             }
         }
-        return found;
+        return List.copyOf(found);
     }
 
     private static boolean isJson(String text) {

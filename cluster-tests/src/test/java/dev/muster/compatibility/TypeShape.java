@@ -63,7 +63,7 @@ final class TypeShape extends ClassVisitor {
         if (has(flags, Opcodes.ACC_ABSTRACT)) {
             lines.add(line(subtypes.isEmpty() ? "abstract" : "sealed abstract", toImplement(module)));
         }
-        return lines;
+        return List.copyOf(lines);
     }
 
     /** Returns the abstract methods, including inherited ones. A supertype of another module stands for its methods. */

@@ -24,7 +24,7 @@ final class JavaPageTest {
 
     @Test
     void theExamplesOfTheLifeOfAServiceCompile() throws IOException {
-        var unused = JavaLines.compile(folder, examples.get(0));
+        var _ = JavaLines.compile(folder, examples.get(0));
     }
 
     @Test

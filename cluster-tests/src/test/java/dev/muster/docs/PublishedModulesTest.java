@@ -43,6 +43,16 @@ final class PublishedModulesTest {
                         .containsAll(pom.values(OWN_DEPENDENCIES)));
     }
 
+    @Test
+    void theyAreCompiledForTheJavaOfServices() {
+        assertThat(published.values())
+                .filteredOn(pom -> !pom.values("/project/packaging").contains("pom"))
+                .isNotEmpty()
+                .allSatisfy(pom -> assertThat(pom.values("/project/properties/maven.compiler.release"))
+                        .as("%s", pom.values("/project/artifactId"))
+                        .containsExactly("${services.java.release}"));
+    }
+
     /** Maven Central rejects an artifact without one of these. */
     @Test
     void theirDescriptionsAreComplete() {

@@ -108,6 +108,10 @@ final class BadRequestTest {
     @Tag("integration")
     @Test
     void invalidRegistrationsAreRefused(TestCluster cluster) {
+        sendInvalidRegistrations(cluster);
+    }
+
+    private void sendInvalidRegistrations(TestCluster cluster) {
         SoftAssertions all = new SoftAssertions();
         sendToEachNode(
                 cluster,
@@ -322,7 +326,7 @@ final class BadRequestTest {
     @Tag("system")
     void clusterServesOtherClientsDuringInvalidRequests(TestCluster cluster) {
         Workload writers = cluster.startWriters(1).awaitMore(20);
-        invalidRegistrationsAreRefused(cluster);
+        sendInvalidRegistrations(cluster);
         writers.awaitMore(20);
         writers.stop();
         before = StateHashes.awaitEqual(cluster);

@@ -40,7 +40,7 @@ public final class DoomedHost {
                                     .setHost(host)
                                     .setPort(8_000 + i));
                 }
-                var unused = node.registry().batch(batch.build());
+                var _ = node.registry().batch(batch.build());
                 var unusedRenewal = node.leases()
                         .keepAlive(
                                 KeepAliveRequest.newBuilder().addLeases(lease).build());

@@ -142,7 +142,7 @@ final class FullHeapTest {
             MusterLock lock =
                     client.lock(LockRequest.of(id + "-" + reportedLosses.size()).ttl(Duration.ofSeconds(2)));
             AtomicInteger reports = new AtomicInteger();
-            var unused = lock.onLost(reports::incrementAndGet);
+            var _ = lock.onLost(reports::incrementAndGet);
             reportedLosses.put(lock, reports);
         }
 

@@ -83,7 +83,7 @@ final class WatchTest {
         static RecordedView of(TestCluster cluster, String service) {
             ServiceView view = cluster.client().view(service);
             Queue<ServiceSnapshot> shown = new ConcurrentLinkedQueue<>();
-            var unused = view.onChange(shown::add);
+            var _ = view.onChange(shown::add);
             view.ready().join();
             return new RecordedView(view, shown);
         }

@@ -48,7 +48,6 @@ final class ArchiveIT {
         assertThat(classesOfTheCli()).as("classes of another build").doesNotContain("source: shared objects file");
     }
 
-    /** JDK 17 keeps no classes from such a path, only its own. */
     @Test
     @Tag("system")
     void pathOfTheInstallationMayHaveASpace() throws Exception {

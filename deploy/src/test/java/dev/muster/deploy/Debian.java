@@ -93,10 +93,10 @@ final class Debian implements AutoCloseable {
         Path content = Files.createDirectories(folder.resolve("java/DEBIAN"));
         Files.writeString(content.resolve("control"), """
                 Package: java-of-the-host
-                Version: 17
+                Version: 25
                 Architecture: all
                 Maintainer: Nobody <nobody@example.org>
-                Provides: java17-runtime-headless
+                Provides: java25-runtime-headless
                 Description: JDK that no package has installed
                 """);
         return build(content.getParent());

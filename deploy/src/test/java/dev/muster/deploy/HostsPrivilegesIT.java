@@ -206,7 +206,7 @@ final class HostsPrivilegesIT {
 
         assertThat(rack.shell("ls tls").text()).isEqualTo(before);
         assertThat(refused.code()).as(refused.text()).isEqualTo(3);
-        assertThat(refused.text()).contains("nothing was changed", "JDK 17 or newer", "apt install");
+        assertThat(refused.text()).contains("nothing was changed", "JDK 25 or newer", "apt install");
         rack.succeeds("alpha", "test ! -e /etc/muster/deployed && test ! -e /opt/muster-releases");
     }
 }

@@ -68,7 +68,7 @@ final class HostsShortIT {
         Result withoutJava = cluster.script("restart");
         assertThat(withoutJava.code()).as(withoutJava.text()).isEqualTo(3);
         assertThat(withoutJava.text())
-                .contains("alpha: ", "no JDK 17 or newer found", "nothing was started or stopped");
+                .contains("alpha: ", "no JDK 25 or newer found", "nothing was started or stopped");
         rack.on("alpha", "umount /usr/lib/jvm");
 
         rack.cutPower("gamma");

@@ -135,7 +135,7 @@ final class HostsStepsIT {
     void machineWithoutJavaChangesNothing() throws Exception {
         variables.put("JAVA_HOME", folder.toString());
 
-        assertThat(ends(3, "setup alpha beta gamma")).contains("no JDK 17 or newer found", "nothing was changed");
+        assertThat(ends(3, "setup alpha beta gamma")).contains("no JDK 25 or newer found", "nothing was changed");
 
         assertThat(folder.resolve("calls")).doesNotExist();
         assertThat(folder.resolve("tls")).doesNotExist();

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Which JDK the launcher takes. Each case has a mount namespace with empty directories for JDKs, and in them JDKs that only print their
- * directory: the release 17 of root in /usr/lib/jvm/old, and the release 25 in /opt/new.
+ * directory: the release 25 of root in /usr/lib/jvm/old, and the release 26 in /opt/new.
  */
 @EnabledOnOs(OS.LINUX)
 @Tag("integration")
@@ -43,8 +43,8 @@ final class JdkSearchIT {
             }
             muster() { /opt/muster/bin/muster version; }
             muster_as() { setpriv --reuid="$1" --regid=65534 --clear-groups /opt/muster/bin/muster version; }
-            jdk /usr/lib/jvm/old 17
-            jdk /opt/new 25
+            jdk /usr/lib/jvm/old 25
+            jdk /opt/new 26
             """;
     private static final String OLD = "runs /usr/lib/jvm/old\n";
     private static final String NEW = "runs /opt/new\n";
@@ -117,7 +117,7 @@ final class JdkSearchIT {
                 mkdir -p /opt/tools/local/bin /opt/app/bin
                 cp /bin/true /opt/tools/local/bin
                 ln -s /opt/new/bin/java /opt/tools/local/bin/java
-                printf '#!/bin/sh\\necho version \\\\"26\\\\"\\n' >/opt/new/bin/java
+                printf '#!/bin/sh\\necho version \\\\"27\\\\"\\n' >/opt/new/bin/java
                 ln -s /opt/tools/local/bin/true /opt/app/bin/java
                 muster
                 """);
@@ -130,7 +130,7 @@ final class JdkSearchIT {
         Result result = run("""
                 mkdir -p /opt/tools/local/{bin,lib}
                 install -d -o 4242 /opt/tools/local/lib/python
-                printf '#!/bin/sh\\necho version \\\\"26\\\\"\\n' >/opt/tools/local/bin/java
+                printf '#!/bin/sh\\necho version \\\\"27\\\\"\\n' >/opt/tools/local/bin/java
                 chmod +x /opt/tools/local/bin/java
                 PATH=/opt/tools/local/bin:$PATH muster
                 """);
@@ -150,7 +150,7 @@ final class JdkSearchIT {
                 """);
 
         assertThat(result.text())
-                .contains("no JDK 17 or newer found", "Skipped /opt/new, because another user can change /opt")
+                .contains("no JDK 25 or newer found", "Skipped /opt/new, because another user can change /opt")
                 .endsWith(NEW);
     }
 

@@ -9,7 +9,7 @@ import dev.muster.support.Child.Result;
 import dev.muster.support.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URL;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -162,7 +162,9 @@ final class KeeperBackupIT {
     }
 
     private static String metrics(int port) throws IOException {
-        try (InputStream page = new URL("http://127.0.0.1:" + (port + 3) + "/metrics").openStream()) {
+        try (InputStream page = URI.create("http://127.0.0.1:" + (port + 3) + "/metrics")
+                .toURL()
+                .openStream()) {
             return new String(page.readAllBytes(), StandardCharsets.UTF_8);
         }
     }

@@ -89,8 +89,6 @@ final class LauncherIT {
                         .lines())
                 .contains("-Xmx1g", "-Da=1", "-Db=2", "--sun-misc-unsafe-memory-access=allow")
                 .doesNotContain("-Xmx256m");
-        assertThat(run(jdk("17.0.15"), Map.of(), "server").lines())
-                .doesNotContain("--sun-misc-unsafe-memory-access=allow");
         String finalFields = "--enable-final-field-mutation=ALL-UNNAMED";
         assertThat(run(jdk("26"), Map.of(), "server").lines()).contains(finalFields);
         assertThat(run(jdk("25.0.1"), Map.of(), "server").lines()).doesNotContain(finalFields);
@@ -110,7 +108,7 @@ final class LauncherIT {
     @Tag("system")
     void programLearnsWhetherItsOutputIsATerminal() throws Exception {
         Programs.require("script");
-        Map<String, String> variables = Map.of("JAVA_HOME", jdk("17").toString());
+        Map<String, String> variables = Map.of("JAVA_HOME", jdk("25").toString());
         String status = "'" + LAUNCHER + "' status";
 
         assertThat(Script.run(folder, variables, "script", "-qec", "stty cols 173; " + status, "/dev/null")
@@ -127,12 +125,12 @@ final class LauncherIT {
     void heapsInTheRangeOfTheDefaultStartSmall() throws Exception {
         assertThat(call("server").lines()).contains("-Xms40m");
         for (String heap : List.of("256m", "1g", "4194304k")) {
-            assertThat(run(jdk("17"), Map.of("MUSTER_HEAP", heap), "server").lines())
+            assertThat(run(jdk("25"), Map.of("MUSTER_HEAP", heap), "server").lines())
                     .as(heap)
                     .contains("-Xms40m");
         }
         for (String heap : List.of("32m", "255m", "5g")) {
-            assertThat(run(jdk("17"), Map.of("MUSTER_HEAP", heap), "server").lines())
+            assertThat(run(jdk("25"), Map.of("MUSTER_HEAP", heap), "server").lines())
                     .as(heap)
                     .noneMatch(option -> option.startsWith("-Xms"));
         }
@@ -152,7 +150,7 @@ final class LauncherIT {
     @Tag("integration")
     @Test
     void defaultHeapIsAQuarterOfTheMemoryWithinBounds() throws Exception {
-        Path jdk = jdk("17");
+        Path jdk = jdk("25");
         Script.write(jdk.resolve("bin/java"), """
                 #!/bin/sh
                 case "$*" in *-version) exec '%s/bin/java' "$@" ;; esac
@@ -203,10 +201,10 @@ final class LauncherIT {
         Path link = Files.createSymbolicLink(folder.resolve("link"), LAUNCHER);
         Path second = Files.createSymbolicLink(folder.resolve("second link"), link);
 
-        Result result = Script.run(folder, Map.of("JAVA_HOME", jdk("17").toString()), second.toString(), "x");
+        Result result = Script.run(folder, Map.of("JAVA_HOME", jdk("25").toString()), second.toString(), "x");
 
         assertThat(result.lines()).endsWith("dev.muster.cli.Main", "x");
-        Result lock = Script.run(folder, Map.of("JAVA_HOME", jdk("17").toString()), second.toString(), "lock");
+        Result lock = Script.run(folder, Map.of("JAVA_HOME", jdk("25").toString()), second.toString(), "lock");
         assertThat(lock.lines()).contains("-XX:+UseSerialGC").endsWith("dev.muster.cli.Main", "lock");
     }
 
@@ -226,19 +224,19 @@ final class LauncherIT {
     @Tag("integration")
     @Test
     void commandsLearnTheLocaleOfTheCaller() throws Exception {
-        assertThat(run(jdk("17"), Map.of("LC_ALL", "C"), "lock").lines()).contains("-Dmuster.locale=C");
+        assertThat(run(jdk("25"), Map.of("LC_ALL", "C"), "lock").lines()).contains("-Dmuster.locale=C");
     }
 
     @Tag("integration")
     @Test
     void helpOfTheServerComesFromTheServer() throws Exception {
-        assertThat(run(jdk("17"), Map.of(), "help", "server").lines()).endsWith("dev.muster.server.Main", "--help");
+        assertThat(run(jdk("25"), Map.of(), "help", "server").lines()).endsWith("dev.muster.server.Main", "--help");
     }
 
     @Tag("integration")
     @Test
     void lettersBeyondAsciiNeedNoLocale() throws Exception {
-        Path jdk = jdk("17");
+        Path jdk = jdk("25");
         Script.write(jdk.resolve("bin/java"), "#!/bin/sh\necho \"$LC_ALL\"\n");
         Map<String, String> none = Map.of("LC_ALL", "", "LC_CTYPE", "", "LANG", "");
         Map<String, String> real = new TreeMap<>(none);
@@ -263,7 +261,7 @@ final class LauncherIT {
         Files.createDirectories(copy.getParent());
         Files.copy(LAUNCHER, copy);
 
-        Result result = Script.run(folder, Map.of("JAVA_HOME", jdk("17").toString()), copy.toString(), "status");
+        Result result = Script.run(folder, Map.of("JAVA_HOME", jdk("25").toString()), copy.toString(), "status");
 
         assertThat(result.code()).isEqualTo(1);
         assertThat(result.lines()).singleElement().asString().contains("a:b has a colon in its name");
@@ -276,7 +274,7 @@ final class LauncherIT {
         Files.createDirectories(copy.getParent());
         Files.copy(LAUNCHER, copy);
 
-        Result result = Script.run(folder, Map.of("JAVA_HOME", jdk("17").toString()), copy.toString(), "status");
+        Result result = Script.run(folder, Map.of("JAVA_HOME", jdk("25").toString()), copy.toString(), "status");
 
         assertThat(result.code()).isEqualTo(1);
         assertThat(result.lines())
@@ -288,7 +286,7 @@ final class LauncherIT {
     @Tag("integration")
     @Test
     void itEndsAsItsProgramEnds() throws Exception {
-        Path jdk = jdk("17");
+        Path jdk = jdk("25");
         Script.write(jdk.resolve("bin/java"), "#!/bin/sh\nexit 74\n");
 
         assertThat(run(jdk, Map.of(), "server").code()).isEqualTo(74);
@@ -297,7 +295,7 @@ final class LauncherIT {
     @Tag("integration")
     @Test
     void signalOfHooksForRenewedCertificatesDoesNotEndANode() throws Exception {
-        Path jdk = jdk("17");
+        Path jdk = jdk("25");
         Script.write(jdk.resolve("bin/java"), "#!/bin/sh\nkill -HUP $$\necho runs\n");
 
         assertThat(run(jdk, Map.of(), "server").text()).isEqualTo("runs\n");
@@ -307,15 +305,15 @@ final class LauncherIT {
     @Test
     void withoutAJdkItSaysWhatItLookedFor() throws Exception {
         assertThat(run(folder.resolve("none"), Map.of(), "status").text())
-                .contains("no JDK 17 or newer found; looked in:")
+                .contains("no JDK 25 or newer found; looked in:")
                 .contains(folder.resolve("none").toString());
-        Result old = run(jdk("11.0.2"), Map.of(), "status");
-        assertThat(old.text()).contains("no JDK 17 or newer found");
+        Result old = run(jdk("21.0.2"), Map.of(), "status");
+        assertThat(old.text()).contains("no JDK 25 or newer found");
         assertThat(old.code()).isEqualTo(1);
     }
 
     private Result call(String... arguments) throws IOException, InterruptedException {
-        return run(jdk("17.0.15"), Map.of(), arguments);
+        return run(jdk("25.0.1"), Map.of(), arguments);
     }
 
     private Result run(Path jdk, Map<String, String> variables, String... arguments)

@@ -47,7 +47,7 @@ final class PodProgram {
     }
 
     private void serve() {
-        var unused = client.announce(ServiceInstance.of("shop", "shop-1").endpoint("http", "10.0.0.7", 8080));
+        var _ = client.announce(ServiceInstance.of("shop", "shop-1").endpoint("http", "10.0.0.7", 8080));
     }
 
     /** Prints each list of the service, and writes without end. */

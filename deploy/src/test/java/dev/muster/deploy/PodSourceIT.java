@@ -203,8 +203,7 @@ final class PodSourceIT {
         ServiceView view = client.view("shop", "orders");
         awaitReplaced(view, 0);
         AtomicInteger fewest = new AtomicInteger(Integer.MAX_VALUE);
-        var unused =
-                view.onChange(list -> fewest.accumulateAndGet(list.serving().size(), Math::min));
+        var _ = view.onChange(list -> fewest.accumulateAndGet(list.serving().size(), Math::min));
         replace(0, PODS / 2);
         awaitReplaced(view, PODS / 2);
 

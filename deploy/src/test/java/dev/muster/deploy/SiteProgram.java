@@ -76,7 +76,7 @@ final class SiteProgram {
     }
 
     private static void repeat(ScheduledExecutorService threads, String kind, Supplier<Object> source) {
-        var unused = threads.scheduleWithFixedDelay(
+        var _ = threads.scheduleWithFixedDelay(
                 () -> {
                     try {
                         print(kind, source.get(), Instant.now());

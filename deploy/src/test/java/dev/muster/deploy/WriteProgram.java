@@ -55,7 +55,7 @@ final class WriteProgram {
         CountDownLatch firstSecond = new CountDownLatch(PER_SECOND);
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         try (MusterClient client = connect(endpoints)) {
-            var unused = timer.scheduleAtFixedRate(
+            var _ = timer.scheduleAtFixedRate(
                     () -> {
                         int number = answers.size();
                         InstanceKey key = InstanceKey.of("writes-" + number % SERVICES, "i-" + number);

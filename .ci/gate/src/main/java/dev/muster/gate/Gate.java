@@ -146,7 +146,7 @@ public final class Gate {
         if (selection.isRelease()) {
             progress.once(
                     "README with JDK 25",
-                    () -> followReadme("readme-25", System.getProperty("gate.jdk25"), equipped, options));
+                    () -> followReadme("readme-25", System.getProperty("java.home"), equipped, options));
             progress.once("README, TLS and crash detection with the newest JDK", () -> tryNewestJdk(equipped, options));
         }
         for (Map.Entry<Area, List<String>> area : CHECKOUT.mutants(tests).entrySet()) {
@@ -236,12 +236,10 @@ public final class Gate {
         }
     }
 
-    /** The null checks need a newer compiler than that of JDK 17. */
     private boolean check() {
         String maven = "./mvnw --quiet -Papplications,benchmarks ";
         String checks = "-Pchecks --fail-at-end -DskipTests -Dassembly.skipAssembly -Dcyclonedx.skip clean package";
-        boolean passed = plain.with(Map.of("JAVA_HOME", System.getProperty("gate.jdk25")))
-                .succeeds(maven + checks, List.of());
+        boolean passed = plain.succeeds(maven + checks, List.of());
         return plain.succeeds(maven + "clean", List.of()) && passed;
     }
 

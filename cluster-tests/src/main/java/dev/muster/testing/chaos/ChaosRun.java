@@ -281,7 +281,7 @@ public final class ChaosRun {
 
     private void watch(String name, String service, String[] endpoints) {
         ServiceView view = client(name, endpoints).view(service);
-        var unused = view.onChange(list -> history.add(toObservedList(name, list)));
+        var _ = view.onChange(list -> history.add(toObservedList(name, list)));
     }
 
     private static ObservedList toObservedList(String name, ServiceSnapshot list) {

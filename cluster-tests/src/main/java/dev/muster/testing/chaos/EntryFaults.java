@@ -47,7 +47,7 @@ final class EntryFaults {
                         .endpoint("grpc", "10.0.0.1", 8080)
                         .metadata("value", "x".repeat(LARGE_BYTES / PARTS))))
                 .toList();
-        var unused = cluster.clientOf(leader).writeAllDirectAsync(batch);
+        var _ = cluster.clientOf(leader).writeAllDirectAsync(batch);
         await("the fault has an effect: a large entry is lost")
                 .pollInterval(Duration.ofMillis(50))
                 .until(() -> ports.stream().allMatch(port -> port.killedConnections() > 0)

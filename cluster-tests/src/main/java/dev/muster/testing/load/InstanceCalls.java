@@ -42,7 +42,7 @@ final class InstanceCalls implements LoadProgram.Caller {
         this.client = client;
         this.log = log;
         view = client.view(SERVICE);
-        var unused = view.onChange(log::shown);
+        var _ = view.onChange(log::shown);
     }
 
     @Override

@@ -51,7 +51,7 @@ final class ConsulHeartbeatsTest {
         }
         ScheduledExecutorService client = Executors.newSingleThreadScheduledExecutor();
         try {
-            var unused = client.scheduleWithFixedDelay(() -> startHeartbeat(used), 0, 300, TimeUnit.MILLISECONDS);
+            var _ = client.scheduleWithFixedDelay(() -> startHeartbeat(used), 0, 300, TimeUnit.MILLISECONDS);
 
             // The former leader gets no heartbeats any more.
             cluster.network().isolate(leader);
@@ -86,7 +86,7 @@ final class ConsulHeartbeatsTest {
 
     /** Like real clients, this one goes on whatever the answer is. */
     private static void startHeartbeat(TestNode node) {
-        var unused = HTTP.sendAsync(request(node, "PUT", PASS, ""), BodyHandlers.discarding());
+        var _ = HTTP.sendAsync(request(node, "PUT", PASS, ""), BodyHandlers.discarding());
     }
 
     private static void staysPassing(TestNode... nodes) {

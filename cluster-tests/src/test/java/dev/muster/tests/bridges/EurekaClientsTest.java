@@ -90,7 +90,7 @@ final class EurekaClientsTest {
         List<String> lost = leases(node, "boot-2");
         assertThat(lost).hasSize(1);
 
-        var unused = call(node, "DELETE", "/v1/leases/" + lost.get(0));
+        var _ = call(node, "DELETE", "/v1/leases/" + lost.get(0));
 
         await("the instance is listed with a new lease")
                 .atMost(Duration.ofSeconds(30))

@@ -71,7 +71,7 @@ final class ForeignProgram implements AutoCloseable {
     /** Skips the test unless these programs are on the path. */
     static void require(String... names) {
         for (String name : names) {
-            var unused = Programs.find(name);
+            var _ = Programs.find(name);
         }
     }
 

@@ -30,7 +30,7 @@ final class MonitoringTest {
 
     @BeforeEach
     void skipWithoutPrometheus() {
-        var unused = Programs.find("prometheus");
+        var _ = Programs.find("prometheus");
     }
 
     @Tag("system")

@@ -25,7 +25,7 @@ final class MonitoringWithTlsTest {
 
     @BeforeEach
     void skipWithoutPrometheus() {
-        var unused = Programs.find("prometheus");
+        var _ = Programs.find("prometheus");
     }
 
     @Test

@@ -103,7 +103,7 @@ final class LeaseHolder {
                         .setTtlMillis((int) TTL.toMillis())
                         .build())
                 .getLease();
-        var unused = node.registry()
+        var _ = node.registry()
                 .withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .register(RegisterRequest.newBuilder()
                         .setLease(lease)

@@ -81,7 +81,7 @@ public final class HttpTargets implements AutoCloseable {
 
     @Override
     public void close() {
-        var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+        var _ = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
     }
 
     @ChannelHandler.Sharable
@@ -90,7 +90,7 @@ public final class HttpTargets implements AutoCloseable {
         protected void channelRead0(ChannelHandlerContext context, ByteBuf request) {
             requests.incrementAndGet();
             if (!isSilent) {
-                var unused = context.writeAndFlush(
+                var _ = context.writeAndFlush(
                                 ByteBufUtil.writeAscii(context.alloc(), "HTTP/1.1 204 No Content\r\n\r\n"))
                         .addListener(ChannelFutureListener.CLOSE);
             }
@@ -98,7 +98,7 @@ public final class HttpTargets implements AutoCloseable {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable reset) {
-            var unused = context.close();
+            var _ = context.close();
         }
     }
 }

@@ -242,7 +242,7 @@ final class ProbeStatesTest {
         CompletableFuture<ProbeOutcome> end = new CompletableFuture<>();
         transport.thread().execute(() -> {
             Runnable expiry = transport.start(target, address, end::complete);
-            var unused = transport.thread().schedule(expiry, Long.parseLong(TIMEOUT_SECONDS), TimeUnit.SECONDS);
+            var _ = transport.thread().schedule(expiry, Long.parseLong(TIMEOUT_SECONDS), TimeUnit.SECONDS);
         });
         if (end.join() instanceof ProbeOutcome.Failed failed) {
             return failed.problem() + (failed.detail().isEmpty() ? "" : ": " + failed.detail());

@@ -24,7 +24,7 @@ public final class MortalHost implements AutoCloseable {
         this.address = address;
         String granted = ConsoleTest.send(node, "POST", "/v1/leases", "{\"ttlMillis\":" + ttl.toMillis() + "}");
         lease = JsonParser.parseString(granted).getAsJsonObject().get("lease").getAsString();
-        var unused = renewals.scheduleWithFixedDelay(this::renew, 0, ttl.toMillis() / 8, TimeUnit.MILLISECONDS);
+        var _ = renewals.scheduleWithFixedDelay(this::renew, 0, ttl.toMillis() / 8, TimeUnit.MILLISECONDS);
     }
 
     public void register(String namespace, String service, String id, String zone, String version)

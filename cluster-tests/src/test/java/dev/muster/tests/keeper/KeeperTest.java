@@ -174,7 +174,7 @@ final class KeeperTest {
         view.onChange(snapshot -> sizes.add(snapshot.serving().size()));
         await().atMost(TIMEOUT).until(() -> sizes.contains(1));
         sizes.clear();
-        var unused = HttpClient.newHttpClient()
+        var _ = HttpClient.newHttpClient()
                 .sendAsync(
                         HttpRequest.newBuilder(URI.create("http://127.0.0.1:"
                                         + before.endpoints().get(0).port() + "/oom?caught=true"))

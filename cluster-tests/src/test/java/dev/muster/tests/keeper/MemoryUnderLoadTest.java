@@ -163,7 +163,7 @@ final class MemoryUnderLoadTest {
     /** Causes the error in an instance. Does not wait for the response. */
     private static void causeError(String error, ServiceInstance instance) {
         URI uri = URI.create("http://" + instance.endpoint("http").address() + error);
-        var unused = HttpClient.newHttpClient()
+        var _ = HttpClient.newHttpClient()
                 .sendAsync(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.discarding());
     }
 

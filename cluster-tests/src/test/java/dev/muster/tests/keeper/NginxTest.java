@@ -52,7 +52,7 @@ final class NginxTest {
 
     @BeforeEach
     void skipWithoutNginx() {
-        var unused = Programs.find("nginx");
+        var _ = Programs.find("nginx");
     }
 
     @AfterEach

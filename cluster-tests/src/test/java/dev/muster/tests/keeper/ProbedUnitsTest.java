@@ -93,7 +93,7 @@ final class ProbedUnitsTest {
 
     @Test
     void maintenanceRemovesABusyUnit(TestCluster cluster) {
-        var unused = startBusy(PROCESS, cluster);
+        var _ = startBusy(PROCESS, cluster);
 
         cluster.client().maintenance().start(MaintenanceScope.service("default", service), "test");
         eventually("the route is empty", () -> !isRouted());

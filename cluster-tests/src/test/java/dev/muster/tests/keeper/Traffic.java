@@ -44,8 +44,7 @@ final class Traffic implements AutoCloseable {
     private Traffic(int perSecond, Request request) {
         this.request = request;
         long micros = TimeUnit.SECONDS.toMicros(1) / perSecond;
-        var unused =
-                timer.scheduleAtFixedRate(() -> executor.execute(this::sendOnce), 0, micros, TimeUnit.MICROSECONDS);
+        var _ = timer.scheduleAtFixedRate(() -> executor.execute(this::sendOnce), 0, micros, TimeUnit.MICROSECONDS);
     }
 
     /** Sends GET requests to one address. */

@@ -38,7 +38,7 @@ final class SteadyCalls implements AutoCloseable {
 
     SteadyCalls(ServiceView view) {
         this.view = view;
-        var unused = thread.scheduleWithFixedDelay(this::callOne, 0, PAUSE.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = thread.scheduleWithFixedDelay(this::callOne, 0, PAUSE.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** The processes that have answered. */

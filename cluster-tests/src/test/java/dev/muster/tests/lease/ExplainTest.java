@@ -182,7 +182,7 @@ final class ExplainTest {
                             .setTtlMillis((int) ttl.toMillis())
                             .build())
                     .getLease();
-            var unused = node.registry()
+            var _ = node.registry()
                     .register(RegisterRequest.newBuilder()
                             .setLease(lease)
                             .setInstance(Instance.newBuilder()

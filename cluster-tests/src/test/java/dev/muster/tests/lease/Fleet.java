@@ -48,7 +48,7 @@ final class Fleet implements AutoCloseable {
         KeepAliveRequest request = KeepAliveRequest.newBuilder()
                 .addAllLeases(ids.stream().map(leases::get).toList())
                 .build();
-        var unused = timer.scheduleAtFixedRate(() -> send(request), 0, KEEP_ALIVE_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = timer.scheduleAtFixedRate(() -> send(request), 0, KEEP_ALIVE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     @Override
@@ -63,7 +63,7 @@ final class Fleet implements AutoCloseable {
                         .setTtlMillis((int) ttl.toMillis())
                         .build())
                 .getLease();
-        var unused = node.registry()
+        var _ = node.registry()
                 .register(RegisterRequest.newBuilder()
                         .setLease(lease)
                         .setInstance(Instance.newBuilder()
@@ -81,7 +81,7 @@ final class Fleet implements AutoCloseable {
 
     private void send(KeepAliveRequest request) {
         try {
-            var unused = node.leases().keepAlive(request);
+            var _ = node.leases().keepAlive(request);
         } catch (StatusRuntimeException e) {
             // An exception would cancel the timer.
             LOG.info("a keep-alive was not answered: {}", e.getStatus());

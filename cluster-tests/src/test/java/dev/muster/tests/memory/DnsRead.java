@@ -46,7 +46,7 @@ record DnsRead(String service) implements Read {
         @Override
         public void awaitBeginning() {
             // The system takes the whole answer, so a client cannot stall.
-            var unused = finish();
+            var _ = finish();
         }
 
         @Override

@@ -135,7 +135,7 @@ final class FullRegistryTest {
                 failures.add(e);
             }
         };
-        var unused = timer.scheduleWithFixedDelay(renewal, 1, 1, TimeUnit.SECONDS);
+        var _ = timer.scheduleWithFixedDelay(renewal, 1, 1, TimeUnit.SECONDS);
         return failures;
     }
 

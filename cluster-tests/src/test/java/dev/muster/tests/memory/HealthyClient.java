@@ -41,7 +41,7 @@ final class HealthyClient implements AutoCloseable {
         this.registration = cluster.clientOf(node)
                 .register(ServiceInstance.of("healthy", node.name()).endpoint("http", "127.0.0.1", 80));
         this.incarnation = registration.incarnation();
-        var unused = timer.scheduleWithFixedDelay(this::round, 0, 250, TimeUnit.MILLISECONDS);
+        var _ = timer.scheduleWithFixedDelay(this::round, 0, 250, TimeUnit.MILLISECONDS);
     }
 
     void beginScraping() {

@@ -33,8 +33,7 @@
  * <p>To spend less CPU time on TLS handshakes, add {@code -Dnetwork.tls-engine=native}.
  *
  * <p>The test needs iproute2, nftables, HAProxy, Python, Node.js and {@code /dev/net/tun}, and is skipped otherwise.
- * Run nothing else meanwhile. All hosts share the CPUs. If there are only two, install JDK 25: the TLS handshakes of
- * JDK 17 saturate them when many clients reconnect, and cases miss their bounds.
+ * Run nothing else meanwhile. All hosts share the CPUs.
  *
  * <h2>Setup</h2>
  *

@@ -134,7 +134,7 @@ final class ExpiredCertificateTest {
     }
 
     private static MusterLock registerAndLock(MusterClient client, String service, String id) {
-        var unused = client.register(instance(service, id));
+        var _ = client.register(instance(service, id));
         return client.lock(service + "-" + id, VALIDITY);
     }
 

@@ -266,7 +266,7 @@ final class SiteFaultsTest {
         CompletableFuture<Long> removal = new CompletableFuture<>();
         ServiceView view = home.client.view(site, "orders");
         List<Long> before = creations(view.snapshot());
-        var unused = view.onChange(list -> {
+        var _ = view.onChange(list -> {
             if (!creations(list).containsAll(before)) {
                 removal.complete(System.nanoTime());
             }

@@ -215,7 +215,7 @@ final class RestoreTest {
         for (int i = 0; i < sets; i++) {
             for (String keyspace : WIDTHS.keySet()) {
                 KeySet set = client.keyspace(keyspace).nextSet(SET_SIZE);
-                boolean isNew = ranges.computeIfAbsent(keyspace, unused -> new HashSet<>())
+                boolean isNew = ranges.computeIfAbsent(keyspace, _ -> new HashSet<>())
                         .add(new Range(set.first().toBigInteger(), set.last().toBigInteger()));
                 assertThat(isNew).as("set %s of %s is new", set, keyspace).isTrue();
             }

@@ -52,7 +52,7 @@ final class FirstReleaseTest {
     }
 
     private static void register(TestCluster cluster, String id) {
-        var unused = cluster.client()
+        var _ = cluster.client()
                 .writeDirect(Change.register(ServiceInstance.of(SERVICE, id).endpoint("http", "10.0.0.1", 80)));
     }
 

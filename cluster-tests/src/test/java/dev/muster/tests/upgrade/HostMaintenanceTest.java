@@ -109,7 +109,7 @@ final class HostMaintenanceTest {
         client.maintenance().start(MaintenanceScope.host(HOST), "kernel");
         awaitServed(Duration.ofMinutes(1), ELSEWHERE);
         Set<Integer> seen = ConcurrentHashMap.newKeySet();
-        var unused = view.onChange(list -> seen.addAll(ports(list.serving())));
+        var _ = view.onChange(list -> seen.addAll(ports(list.serving())));
 
         Map<String, Long> incarnations = incarnations();
         processesOfHost.forEach(ProcessHandle::destroyForcibly);

@@ -69,7 +69,7 @@ public record ListeningProcesses(List<ProcessHandle> visible, boolean hasHidden)
                     local.add(each);
                 }
             }
-            return local;
+            return List.copyOf(local);
         } catch (UnknownHostException e) {
             return List.of();
         } catch (IOException e) {

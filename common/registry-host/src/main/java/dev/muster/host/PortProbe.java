@@ -84,7 +84,7 @@ public final class PortProbe {
         try {
             socket.setSoTimeout(timeoutMillis);
             socket.getOutputStream().write(HTTP2_PREFACE.getBytes(StandardCharsets.US_ASCII));
-            var unused = socket.getInputStream().read();
+            var _ = socket.getInputStream().read();
             return Result.ANSWERS;
         } catch (SocketTimeoutException e) {
             return Result.SILENT;

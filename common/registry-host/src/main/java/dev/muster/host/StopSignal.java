@@ -36,7 +36,7 @@ public final class StopSignal {
 
     /** Runs the action when the user stops the command, before the signal ends the process. */
     public void onRequest(Runnable action) {
-        var unused = requested.thenRun(() -> {
+        var _ = requested.thenRun(() -> {
             if (!commandEnded.isDone()) {
                 action.run();
             }
@@ -56,7 +56,7 @@ public final class StopSignal {
     /** Passes the names of signals to the receiver from now on. They no longer end this process. */
     public void passOn(Consumer<String> receiver) {
         SignalHandlers.receive(receiver);
-        var unused = requested.thenRun(() -> receiver.accept("TERM"));
+        var _ = requested.thenRun(() -> receiver.accept("TERM"));
     }
 
     /**

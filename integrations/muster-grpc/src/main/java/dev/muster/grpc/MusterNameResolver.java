@@ -166,6 +166,7 @@ final class MusterNameResolver extends NameResolver {
         });
     }
 
+    @SuppressWarnings("ReferenceEquality") // Justification: only the current view counts.
     private void listMissing(ServiceView opened, RuntimeException reason) {
         awaitingList = false;
         if (newest == null && view == opened) {

@@ -133,6 +133,7 @@ public final class ApplicationRegistration
                 .isPresent();
     }
 
+    @SuppressWarnings("ReferenceEquality") // Justification: only the current registration counts.
     private synchronized void announceAgain(Registration refused) {
         if (registration == refused) {
             announce();

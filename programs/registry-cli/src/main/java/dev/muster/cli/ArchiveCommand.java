@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
  */
 @Command(
         name = "archive",
-        header = "Creates an AOT cache or CDS archive for this JDK, so that programs start faster.",
+        header = "Creates an AOT cache for this JDK, so that programs start faster.",
         description = "Stores the classes that a node and these commands load in the directory cds of the "
                 + "installation. Run this once for each JDK.")
 final class ArchiveCommand implements Callable<Integer> {

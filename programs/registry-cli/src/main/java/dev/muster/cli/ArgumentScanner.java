@@ -38,7 +38,7 @@ final class ArgumentScanner {
             name = nextName(commands.top());
         }
         // A help option before the name belongs to the top-level command, whose help lists all others.
-        name.filter(unused -> !helpOption).ifPresentOrElse(commands::addFor, commands::addAll);
+        name.filter(_ -> !helpOption).ifPresentOrElse(commands::addFor, commands::addAll);
         CommandLine command = scanNames(commands.top(), name);
         if (helpCommand) {
             scanned.add("--help");
@@ -66,7 +66,7 @@ final class ArgumentScanner {
             return command;
         }
         Optional<String> next = nextName(command);
-        Commands.addBelow(command, next.filter(unused -> !helpOption));
+        Commands.addBelow(command, next.filter(_ -> !helpOption));
         return scanNames(command, next);
     }
 

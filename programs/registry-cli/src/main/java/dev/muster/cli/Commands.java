@@ -120,7 +120,7 @@ final class Commands {
 
     private void define(CommandTopic topic, String name, Supplier<Object> command) {
         all.put(name, command);
-        topics.computeIfAbsent(topic, unused -> new ArrayList<>()).add(name);
+        topics.computeIfAbsent(topic, _ -> new ArrayList<>()).add(name);
     }
 
     /** Returns the top-level command, with the commands that have been added. */

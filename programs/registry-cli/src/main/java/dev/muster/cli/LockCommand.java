@@ -123,7 +123,7 @@ final class LockCommand implements Callable<Integer> {
             // Sets up signal forwarding before the command starts, so that no signal can terminate this process and
             // leave the command running.
             context.stop().passOn(job::signal);
-            var unused = lock.onLost(job::wake);
+            var _ = lock.onLost(job::wake);
             job.start(lock.token());
             return supervisor.supervise(job);
         }

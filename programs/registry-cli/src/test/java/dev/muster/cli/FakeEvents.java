@@ -80,7 +80,7 @@ public final class FakeEvents implements EventLog {
         if (refusal != null) {
             throw refusal;
         }
-        Comparator<RegistryEvent> order = Comparator.comparing(RegistryEvent::sequence);
+        Comparator<RegistryEvent> order = Comparator.comparingLong(RegistryEvent::sequence);
         return all.stream()
                 .sorted(query.newestFirst() ? order.reversed() : order)
                 .filter(event -> query.fromSequence() == 0

@@ -318,7 +318,7 @@ final class ControlCommands implements RequestHandler {
         Manifest manifest = onLoop(() -> unit(name).manifest());
         boolean hasChanged = Manifests.hasChanged(manifests, manifest);
         try {
-            var unused = EnvironmentFile.read(manifest.launch());
+            var _ = EnvironmentFile.read(manifest.launch());
         } catch (IOException e) {
             throw new RefusalException(
                     manifest.unit() + " is untouched, because it could not start: " + e.getMessage(), e);

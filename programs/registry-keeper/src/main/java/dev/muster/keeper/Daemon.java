@@ -96,7 +96,7 @@ final class Daemon {
             if (!shell.isAlive() || System.nanoTime() > deadline) {
                 throw new IOException("no keeper runs in the background (see " + log(data) + ")");
             }
-            var unused = new CompletableFuture<Void>()
+            var _ = new CompletableFuture<Void>()
                     .completeOnTimeout(null, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
         }

@@ -150,7 +150,7 @@ final class Keeper implements AutoCloseable {
                 registry == null ? () -> "" : registry::problem,
                 new MaintenanceLookup(Optional.ofNullable(client)));
         control = new ControlSocket(config.data().resolve("control"), commands);
-        var unused = loop.scheduleWithFixedDelay(this::tick, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = loop.scheduleWithFixedDelay(this::tick, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /**

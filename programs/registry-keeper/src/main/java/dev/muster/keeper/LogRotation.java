@@ -48,7 +48,7 @@ final class LogRotation implements AutoCloseable {
     LogRotation(Path data, LogGuard guard) {
         this.guard = guard;
         this.data = data;
-        var unused = thread.scheduleWithFixedDelay(this::rotateAll, 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = thread.scheduleWithFixedDelay(this::rotateAll, 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override

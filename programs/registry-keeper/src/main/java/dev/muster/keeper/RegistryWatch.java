@@ -35,7 +35,7 @@ final class RegistryWatch implements AutoCloseable {
     /** Starts polling. */
     RegistryWatch(ClusterAdmin cluster) {
         this.cluster = cluster;
-        var unused = thread.scheduleWithFixedDelay(this::check, 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = thread.scheduleWithFixedDelay(this::check, 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** A description of the failure with the result of each endpoint; empty while a node serves. Thread-safe. */

@@ -211,7 +211,7 @@ final class RolloutCommands {
             RegistryRules.refusal(manifest).ifPresent(refusal -> problems.add(refusal + place));
             try {
                 if (manifest.launch().user().isPresent()) {
-                    var unused = Account.named(manifest.launch().user().get()).commandPrefix();
+                    var _ = Account.named(manifest.launch().user().get()).commandPrefix();
                 }
                 targets.add(new Target(
                         manifest, VariableParser.digest(EnvironmentFile.read(manifest.launch())), isAlwaysReplaced));

@@ -176,7 +176,7 @@ final class ArgumentParser {
                 Files.isRegularFile(Path.of(name)),
                 "--notify: no such file (expected: the name of a regular file that contains the URL of the webhook)");
         try {
-            var unused = WebhookUrl.read(Path.of(name));
+            var _ = WebhookUrl.read(Path.of(name));
         } catch (IOException e) {
             throw CommandFailure.refused("--notify: " + e.getMessage());
         }

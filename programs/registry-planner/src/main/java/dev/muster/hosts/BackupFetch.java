@@ -97,7 +97,7 @@ record BackupFetch(HostCaller hosts, Terminal terminal, Distribution distributio
     private Optional<String> download(Offer offer, Path draft) throws IOException {
         CompletableFuture<Optional<String>> problem = new CompletableFuture<>();
         try (OutputStream out = Files.newOutputStream(draft)) {
-            var unused = hosts.stream(
+            var _ = hosts.stream(
                             offer.host(),
                             new HostQuery.ReadBackup(offer.name()),
                             line -> {

@@ -70,28 +70,25 @@ public final class Main {
             return 0;
         };
         UnplannedCommands simple = new UnplannedCommands(arguments.get(), terminal, hosts);
-        switch (arguments.get().command()) {
+        return switch (arguments.get().command()) {
             case "status" -> {
                 UnplannedCommands.NodeStatus nodes = simple.status();
                 int services = nodes.hasInventory() ? CommandConnections.exitCode(terminal, planned) : 0;
                 int problems = nodes.host().map(simple::problems).orElse(0);
-                return nodes.code() != 0 ? nodes.code() : services != 0 ? services : problems;
+                yield nodes.code() != 0 ? nodes.code() : services != 0 ? services : problems;
             }
-            case "backup" -> {
-                return new BackupFetch(hosts, terminal, distribution)
+            case "backup" ->
+                new BackupFetch(hosts, terminal, distribution)
                         .run(
                                 arguments.get().hosts(),
-                                Path.of(arguments.get().operands().get(0)),
+                                Path.of(arguments.get().operands().getFirst()),
                                 arguments.get().has(Arguments.Option.DRY_RUN));
-            }
             case "down" -> {
                 simple.down();
-                return 0;
+                yield 0;
             }
-            default -> {
-                return planned.run();
-            }
-        }
+            default -> planned.run();
+        };
     }
 
     private static boolean createsCaches() {

@@ -40,7 +40,7 @@ final class NetworkSteps {
                         + " of each host); check the firewalls");
         // Closes the test listeners, because the nodes need their ports. A failure is harmless: a host closes them when
         // its connection ends.
-        var unused = context.hosts().together(listeners, new HostQuery.StopListening());
+        var _ = context.hosts().together(listeners, new HostQuery.StopListening());
         listeners = List.of();
         context.terminal().refuse(problems);
     }

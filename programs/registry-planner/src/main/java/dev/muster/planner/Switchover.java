@@ -91,7 +91,7 @@ final class Switchover {
                                         + (request.serviceOptions().secrets().isPresent()
                                                 ? " with its former secrets"
                                                 : ""));
-                var unused = plan.askOne(AnswerTopic.RETURN, host.host(), new Question.AskReturn(former));
+                var _ = plan.askOne(AnswerTopic.RETURN, host.host(), new Question.AskReturn(former));
             }
         }
     }

@@ -139,7 +139,7 @@ final class DeployedService {
     }
 
     List<String> remove(boolean deletesData) {
-        var unused = change(Command.ROLLBACK, ServiceState.NONE);
+        var _ = change(Command.ROLLBACK, ServiceState.NONE);
         kept.clear();
         certificate = Optional.empty();
         accepted = Optional.empty();

@@ -253,7 +253,7 @@ final class Site {
                 throw new LinkageError(component.toString(), e);
             }
         }
-        return arguments;
+        return List.copyOf(arguments);
     }
 
     /** Ends the script. */

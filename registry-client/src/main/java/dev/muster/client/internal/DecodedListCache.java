@@ -33,6 +33,7 @@ final class DecodedListCache {
     private final Map<Query, Entry> entries = new ConcurrentHashMap<>();
 
     /** Returns the decoded instances of a response to the request. */
+    @SuppressWarnings("ReferenceEquality") // Justification: the same list proves that nothing was decoded again.
     List<ServiceInstance> instances(LookupRequest request, List<ByteString> encoded) {
         if (encoded.size() > MAX_LIST_SIZE) {
             return encoded.stream()

@@ -41,8 +41,7 @@
  * <h2>The Java client needs Java 17, and brings its own gRPC</h2>
  *
  * <p>It runs inside other teams' services. Platforms manage versions of gRPC and Protocol Buffers that it does not load
- * with, and frameworks create beans when they see gRPC. So {@code muster-client} contains both, shaded (10 MB). The
- * launcher takes the newest JDK, so nodes get newer garbage collectors anyway.
+ * with, and frameworks create beans when they see gRPC. So {@code muster-client} contains both, shaded (10 MB).
  *
  * <p>Rejected: Java 21 or 25 (every user would have to upgrade); the same classes in {@code registry-client} (many
  * programs have both artifacts); the shaded client in the distribution (slower builds, and the server has the libraries

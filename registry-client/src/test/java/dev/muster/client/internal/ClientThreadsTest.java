@@ -77,6 +77,7 @@ final class ClientThreadsTest {
     }
 
     @Test
+    @SuppressWarnings("ReferenceEquality") // Justification: thread groups have only an identity.
     void closeEndsAllThreadsOfTheClient(@TempDir Path cache) throws InterruptedException {
         // Threads belong to the group of the thread that starts them. The node and Netty's global executor are not the
         // client's.

@@ -125,6 +125,7 @@ public final class InstanceRecord {
         return equal;
     }
 
+    @SuppressWarnings("ReferenceEquality") // Justification: the question is whether the memory is shared.
     boolean sharesWith(InstanceRecord other) {
         return common == other.common;
     }

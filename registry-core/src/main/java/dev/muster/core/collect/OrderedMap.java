@@ -172,6 +172,7 @@ public final class OrderedMap<K extends Comparable<K>, V> {
     }
 
     /** Returns a map without the key, or this map if it does not contain the key. */
+    @SuppressWarnings("ReferenceEquality") // Justification: the order is a shared constant.
     public OrderedMap<K, V> remove(K key) {
         if (!contains(key)) {
             return this;

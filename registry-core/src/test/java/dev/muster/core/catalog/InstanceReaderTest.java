@@ -8,6 +8,7 @@ import dev.muster.core.Commands;
 import dev.muster.core.hash.Fingerprint;
 import dev.muster.support.Seeds;
 import dev.muster.v1.Instance;
+import dev.muster.v1.Status;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -21,7 +22,7 @@ final class InstanceReaderTest {
             .setZone("eu-1")
             .setWeight(100)
             .setVersion("caf\u00e9")
-            .setStatusValue(2)
+            .setStatus(Status.STATUS_UP)
             .putMetadata("team", "")
             .putMetadata("region", "\ud83d\ude00")
             .build();

@@ -12,6 +12,7 @@ import dev.muster.v1.Change;
 import dev.muster.v1.Endpoint;
 import dev.muster.v1.Instance;
 import dev.muster.v1.Pair;
+import dev.muster.v1.PairPart;
 import dev.muster.v1.ResumeKeyspaceRequest;
 import dev.muster.v1.UpdateRequest;
 import java.io.IOException;
@@ -95,7 +96,7 @@ final class Refusals {
                 Command.newBuilder()
                         .setResumeKeyspace(ResumeKeyspaceRequest.newBuilder().setKeyspace("invoice")),
                 append(Pair.newBuilder().setPartValue(4)),
-                append(Pair.newBuilder().setPartValue(1).setBefore(1)));
+                append(Pair.newBuilder().setPart(PairPart.PAIR_PART_BEFORE).setBefore(1)));
     }
 
     private static Command.Builder register(Instance.Builder instance) {

@@ -62,7 +62,7 @@ final class SlowDiskCheck {
                 .filter(other -> other.getValue() > 0)
                 .map(Map.Entry::getKey)
                 .filter(other -> own >= SLOW_MILLIS && highestMillis(other) * MIN_SPEEDUP <= own)
-                .sorted(Comparator.comparing(this::highestMillis).thenComparing(Comparator.naturalOrder()))
+                .sorted(Comparator.comparingInt(this::highestMillis).thenComparing(Comparator.naturalOrder()))
                 .toList();
         Optional<String> problem = faster.stream()
                 .findFirst()

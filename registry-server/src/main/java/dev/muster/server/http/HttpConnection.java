@@ -157,6 +157,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // Justification: the events are marker objects.
     public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
         if (event == RequestAggregator.TOO_LARGE) {
             refuse(context, RequestAggregator.tooLarge());

@@ -40,7 +40,7 @@ final class EtcdLockClient implements LockClient {
         return () -> {
             LockResponse held = locks.lock(request);
             return new Grant(held.getHeader().getRevision(), () -> {
-                var unused = locks.unlock(
+                var _ = locks.unlock(
                         UnlockRequest.newBuilder().setKey(held.getKey()).build());
             });
         };

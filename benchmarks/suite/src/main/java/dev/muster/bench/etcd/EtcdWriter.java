@@ -33,7 +33,7 @@ final class EtcdWriter implements RetryingWriter {
                 .build();
         while (true) {
             try {
-                var unused = KVGrpc.newBlockingStub(channels.get(node))
+                var _ = KVGrpc.newBlockingStub(channels.get(node))
                         .withDeadlineAfter(ATTEMPT_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                         .put(put);
                 return;

@@ -104,7 +104,7 @@ final class JetcdClients implements Clients {
         }
 
         private void register() {
-            var unused = client.getLeaseClient()
+            var _ = client.getLeaseClient()
                     .grant(JAVA_TTL.toSeconds())
                     .thenCompose(lease -> client.getKVClient()
                             .put(

@@ -37,7 +37,7 @@ final class MusterWriter implements RetryingWriter {
     public void write(byte[] payload) throws InterruptedException {
         while (true) {
             try {
-                var unused = client.write(Change.register(MusterTarget.instance("gap", id, payload)));
+                var _ = client.write(Change.register(MusterTarget.instance("gap", id, payload)));
                 return;
             } catch (MusterException e) {
                 if (e.reason() == MusterException.Reason.LIMIT) {

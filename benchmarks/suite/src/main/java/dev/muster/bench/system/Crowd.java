@@ -50,7 +50,7 @@ public final class Crowd implements AutoCloseable {
                 crowd.add(listener, factory, first, count * (part + 1) / parts - first);
             }
             crowd.order(CrowdMember.Order.GRADUAL);
-            var unused = crowd.awaitWrites();
+            var _ = crowd.awaitWrites();
             return crowd;
         } catch (IOException | RuntimeException e) {
             crowd.close();

@@ -45,7 +45,7 @@ public final class CrowdMember {
     private static void startRenewals(Clients clients, int count) {
         AtomicLong turns = new AtomicLong();
         long step = Clients.RENEWAL_INTERVAL.toNanos() / Math.max(1, count);
-        var unused = Executors.newSingleThreadScheduledExecutor()
+        var _ = Executors.newSingleThreadScheduledExecutor()
                 .scheduleAtFixedRate(
                         () -> clients.renew((int) (turns.getAndIncrement() % count)), step, step, TimeUnit.NANOSECONDS);
     }

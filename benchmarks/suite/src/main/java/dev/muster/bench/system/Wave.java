@@ -75,7 +75,7 @@ public final class Wave {
         if (ended) {
             return;
         }
-        var unused = attempt(client).whenComplete((done, failure) -> {
+        var _ = attempt(client).whenComplete((done, failure) -> {
             if (failure == null) {
                 missing.countDown();
                 int following = next.getAndIncrement();

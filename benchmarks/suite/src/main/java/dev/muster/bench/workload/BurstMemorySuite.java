@@ -47,7 +47,7 @@ final class BurstMemorySuite implements Suite {
             report(trial, BEFORE, cluster);
             try (Target target = cluster.connect()) {
                 instances.fill(target);
-                var unused = ClosedLoop.run(
+                var _ = ClosedLoop.run(
                         IN_FLIGHT, changeTime(scale), new AtomicLong(), number -> instances.update(target, number));
             }
             report(trial, AT_END, cluster);

@@ -52,7 +52,7 @@ final class CommandSuite implements ShareableSuite {
             LISTED.fill(target);
             List<String> command = cluster.lookupCommand(LISTED.service());
             for (int i = 0; i < UNCOUNTED_RUNS; i++) {
-                var unused = millis(command);
+                var _ = millis(command);
             }
             List<Double> runs = new ArrayList<>();
             long start = System.nanoTime();

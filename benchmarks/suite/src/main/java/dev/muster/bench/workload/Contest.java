@@ -52,7 +52,7 @@ final class Contest implements AutoCloseable {
 
     /** Waits for this time, and then until each contender has won, so that all have connected. Fails like {@link #measure}. */
     void warmUp(Duration time) throws InterruptedException {
-        var unused = count(time, true);
+        var _ = count(time, true);
     }
 
     /**

@@ -34,7 +34,7 @@ final class HealthyTargets implements AutoCloseable {
     /** Starts one more server, and returns the address of its check. Servers are numbered from 0. */
     URI start(int number) throws InterruptedException {
         String host = "127.1." + number / HOSTS_PER_NETWORK + "." + (1 + number % HOSTS_PER_NETWORK);
-        var unused = new ServerBootstrap()
+        var _ = new ServerBootstrap()
                 .group(loop)
                 .channel(NioServerSocketChannel.class)
                 .childHandler(new ChannelInitializer<>() {
@@ -56,7 +56,7 @@ final class HealthyTargets implements AutoCloseable {
 
     @Override
     public void close() {
-        var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+        var _ = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
     }
 
     private final class Responder extends SimpleChannelInboundHandler<LastHttpContent> {
@@ -65,13 +65,13 @@ final class HealthyTargets implements AutoCloseable {
             requests.incrementAndGet();
             FullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
             HttpUtil.setContentLength(response, 0);
-            var unused = context.writeAndFlush(response);
+            var _ = context.writeAndFlush(response);
         }
 
         /** A checker may reset the connection when it has the status. */
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            var unused = context.close();
+            var _ = context.close();
         }
     }
 }

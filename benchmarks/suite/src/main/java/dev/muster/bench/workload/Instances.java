@@ -108,7 +108,7 @@ record Instances(String service, int services, int count) {
         AtomicReference<@Nullable Throwable> first = new AtomicReference<>();
         for (int i = from; i < to && first.get() == null; i++) {
             permits.acquire();
-            var unused = register(target, i).whenComplete((result, failure) -> {
+            var _ = register(target, i).whenComplete((result, failure) -> {
                 if (failure != null) {
                     first.compareAndSet(null, failure);
                 }

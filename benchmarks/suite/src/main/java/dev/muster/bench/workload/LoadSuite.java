@@ -146,8 +146,7 @@ final class LoadSuite implements ShareableSuite {
 
         WarmUp.Load warmUp(Target target, int load, AtomicLong numbers) {
             return time -> {
-                var unused =
-                        ClosedLoop.run(load, time, numbers, operations(target, number -> registerSome(target, number)));
+                var _ = ClosedLoop.run(load, time, numbers, operations(target, number -> registerSome(target, number)));
             };
         }
 

@@ -103,7 +103,7 @@ final class NodeLossSuite implements Suite {
             profiles.append(
                     usage.profile(Figures.of(Figure.SECONDS, seconds), count).profile());
             node.restart();
-            var unused = Cluster.awaitReady(cluster);
+            var _ = Cluster.awaitReady(cluster);
         }
         CpuUsage afterwards = CpuUsage.start(cluster, crowd);
         TimeUnit.NANOSECONDS.sleep(SETTLING.toNanos());

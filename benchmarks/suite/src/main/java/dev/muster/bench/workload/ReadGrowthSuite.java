@@ -133,7 +133,7 @@ final class ReadGrowthSuite implements Suite {
     private Times measure(Target target, Instances instances, String read) throws Exception {
         double first = millis(target, instances, read);
         for (int i = 1; i < large.count() / instances.count(); i++) {
-            var unused = millis(target, instances, read);
+            var _ = millis(target, instances, read);
         }
         List<Double> runs = new ArrayList<>();
         long start = System.nanoTime();

@@ -40,7 +40,7 @@ public final class Rehearsal {
         try (Cluster cluster = trial.start();
                 Target target = cluster.connect()) {
             CHANGED.fill(target);
-            var unused = ClosedLoop.run(
+            var _ = ClosedLoop.run(
                     IN_FLIGHT,
                     half,
                     new AtomicLong(),

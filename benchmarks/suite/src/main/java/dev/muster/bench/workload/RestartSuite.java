@@ -48,7 +48,7 @@ final class RestartSuite implements Suite {
             long start = System.nanoTime();
             cluster.restart();
             CpuUsage cpu = CpuUsage.start(cluster);
-            var unused = Cluster.awaitReady(cluster);
+            var _ = Cluster.awaitReady(cluster);
             trial.report(
                     workloads().get(0),
                     cpu.addTotalsTo(Figures.of(Figure.SECONDS, (System.nanoTime() - start) / 1e9), COMMANDS));

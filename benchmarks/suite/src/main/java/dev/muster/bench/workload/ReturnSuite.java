@@ -50,7 +50,7 @@ final class ReturnSuite implements Suite {
     public void run(Trial trial) throws Exception {
         try (Cluster cluster = trial.start();
                 Clients clients = cluster.clients(Clients.Habit.WRITING).create(0, count)) {
-            var unused = Wave.gradual(clients, count);
+            var _ = Wave.gradual(clients, count);
             trial.report(
                     workloads().get(0),
                     restart(cluster, count, () -> CpuUsage.start(cluster), () -> Wave.sudden(clients, count)));
@@ -68,7 +68,7 @@ final class ReturnSuite implements Suite {
         cluster.kill();
         long start = System.nanoTime();
         cluster.restart();
-        var unused = Cluster.awaitReady(cluster);
+        var _ = Cluster.awaitReady(cluster);
         CpuUsage cpu = usage.get();
         long serving = System.nanoTime();
         int failures = wave.call();

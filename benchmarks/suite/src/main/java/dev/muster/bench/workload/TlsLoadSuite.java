@@ -81,7 +81,7 @@ final class TlsLoadSuite implements Suite {
     private static Figures load(Scale scale, Target target, Operation operation) throws InterruptedException {
         AtomicLong numbers = new AtomicLong();
         if (!scale.warmUp().isZero()) {
-            var unused = ClosedLoop.run(IN_FLIGHT, scale.warmUp(), numbers, number -> operation.start(target, number));
+            var _ = ClosedLoop.run(IN_FLIGHT, scale.warmUp(), numbers, number -> operation.start(target, number));
         }
         ClosedLoop.Result result =
                 ClosedLoop.run(IN_FLIGHT, scale.time(), numbers, number -> operation.start(target, number));

@@ -72,7 +72,7 @@ final class WarmUp {
     static Load changes(Target target, Instances instances) {
         AtomicLong numbers = new AtomicLong();
         return time -> {
-            var unused = ClosedLoop.run(HIGH_LOAD, time, numbers, number -> instances.update(target, number));
+            var _ = ClosedLoop.run(HIGH_LOAD, time, numbers, number -> instances.update(target, number));
         };
     }
 
@@ -100,7 +100,7 @@ final class WarmUp {
     /** Like {@link #settleBoth}, for a workload that changes the instances at a fixed rate. */
     void settleAtRate(Target target, Instances instances, int perSecond) throws InterruptedException {
         settleBoth(changes(target, instances), time -> {
-            var unused = OpenLoop.run(perSecond, time, number -> instances.update(target, number));
+            var _ = OpenLoop.run(perSecond, time, number -> instances.update(target, number));
         });
     }
 

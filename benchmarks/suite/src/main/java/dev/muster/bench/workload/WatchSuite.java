@@ -152,7 +152,7 @@ final class WatchSuite implements ShareableSuite {
         events.reset();
         CpuUsage cpu = CpuUsage.start(cluster);
         long start = System.nanoTime();
-        var unused = OpenLoop.run(CHANGES_PER_SECOND, time, number -> {
+        var _ = OpenLoop.run(CHANGES_PER_SECOND, time, number -> {
             events.sent((int) (number % WATCHED.count()));
             return WATCHED.update(target, number);
         });

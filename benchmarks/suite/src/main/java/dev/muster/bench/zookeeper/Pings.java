@@ -25,7 +25,7 @@ final class Pings implements AutoCloseable {
         this.sessions = sessions;
         this.count = count;
         long period = timeout.toNanos() / 3 / SLOTS;
-        var unused = timer.scheduleAtFixedRate(this::pingSlot, period, period, TimeUnit.NANOSECONDS);
+        var _ = timer.scheduleAtFixedRate(this::pingSlot, period, period, TimeUnit.NANOSECONDS);
     }
 
     private void pingSlot() {

@@ -83,7 +83,7 @@ final class ZooKeeperClients implements Clients {
 
     @Override
     public void close() {
-        var unused = thread.shutdownGracefully();
+        var _ = thread.shutdownGracefully();
     }
 
     /** A client with at most one write at a time. Confined to the thread. */
@@ -162,13 +162,13 @@ final class ZooKeeperClients implements Clients {
         }
 
         private static void queue(Channel channel, int xid, int type, Record body) throws IOException {
-            var unused = channel.write(Unpooled.wrappedBuffer(RawSessions.frame(new RequestHeader(xid, type), body)));
+            var _ = channel.write(Unpooled.wrappedBuffer(RawSessions.frame(new RequestHeader(xid, type), body)));
         }
 
         void ping() {
             try {
                 if (connection != null) {
-                    var unused = connection.writeAndFlush(Unpooled.wrappedBuffer(
+                    var _ = connection.writeAndFlush(Unpooled.wrappedBuffer(
                             RawSessions.frame(new RequestHeader(RawSessions.PING, ZooDefs.OpCode.ping))));
                 }
             } catch (IOException e) {
@@ -194,7 +194,7 @@ final class ZooKeeperClients implements Clients {
         private final class Incoming extends SimpleChannelInboundHandler<ByteBuf> {
             @Override
             public void channelActive(ChannelHandlerContext context) throws IOException {
-                var unused = context.writeAndFlush(Unpooled.wrappedBuffer(RawSessions.frame(
+                var _ = context.writeAndFlush(Unpooled.wrappedBuffer(RawSessions.frame(
                         new ConnectRequest(0, 0, TTL_MILLIS, session.getSessionId(), session.getPasswd(), false))));
             }
 
@@ -225,7 +225,7 @@ final class ZooKeeperClients implements Clients {
 
             @Override
             public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-                var unused = context.close();
+                var _ = context.close();
             }
         }
     }

@@ -35,7 +35,7 @@ final class ManyTargetsTest {
     }
 
     private void writeInALoop() {
-        var unused = many.register("service", "id", PAYLOAD).whenComplete((result, failure) -> writeInALoop());
+        var _ = many.register("service", "id", PAYLOAD).whenComplete((result, failure) -> writeInALoop());
     }
 
     private static final class Recording implements Target {

@@ -90,6 +90,6 @@ public final class Applications {
 
     private void sampleRegularly() {
         stage.observations.sample();
-        var unused = stage.scheduler.schedule(SAMPLE_INTERVAL, this::sampleRegularly);
+        var _ = stage.scheduler.schedule(SAMPLE_INTERVAL, this::sampleRegularly);
     }
 }

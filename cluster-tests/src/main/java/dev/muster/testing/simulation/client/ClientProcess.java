@@ -140,7 +140,7 @@ final class ClientProcess {
     /** Ends {@link #fillHeap}. The process counts as healthy after the pause before the last restart. */
     void freeHeap() {
         loop.heap().failOneOf(0);
-        var unused = host.schedule(RESTART_TIME, () -> {
+        var _ = host.schedule(RESTART_TIME, () -> {
             fullHeaps--;
             updateHealth();
         });
@@ -170,7 +170,7 @@ final class ClientProcess {
         updateHealth();
         closeActions.forEach(Runnable::run);
         when(client.closeAsync(), (nothing, failure) -> {
-            var unused = host.schedule(lingering, exit);
+            var _ = host.schedule(lingering, exit);
         });
     }
 
@@ -214,7 +214,7 @@ final class ClientProcess {
 
     /** Takes the next step of an activity after the delay, unless the client is closed. */
     void after(Duration delay, Runnable step) {
-        var unused = host.schedule(delay, () -> {
+        var _ = host.schedule(delay, () -> {
             if (!closed) {
                 step.run();
             }
@@ -236,7 +236,7 @@ final class ClientProcess {
      */
     <T> void when(CompletableFuture<T> call, BiConsumer<@Nullable T, @Nullable MusterException> action) {
         watchEnd(call);
-        var unused = call.whenComplete((value, wrapped) -> host.execute(() -> {
+        var _ = call.whenComplete((value, wrapped) -> host.execute(() -> {
             Throwable thrown = wrapped == null ? null : Futures.unwrap(wrapped);
             if (thrown instanceof MusterException failure) {
                 action.accept(null, failure);

@@ -41,7 +41,7 @@ final class Contender {
             this.lock = lock;
             this.holding = new Holding(process, lock.name(), lock.token(), ttl, lock::isHeld);
             process.onClose(() -> holding.end(End.LEFT));
-            var unused = lock.onLost(this::toldOfLoss);
+            var _ = lock.onLost(this::toldOfLoss);
             process.stage.observations.addSampler(this::checkLossIsTold);
         }
 
@@ -113,7 +113,7 @@ final class Contender {
     void compete() {
         process.beginAfter(process.millis(0, 3_000), () -> {
             LockRequest request = request(process.anyOf(SHARED_LOCKS)).maxWait(process.anyOf(WAITS));
-            var unused = acquire(
+            var _ = acquire(
                     request,
                     held -> held.releaseAfter(
                             process.chance(50) ? process.millis(0, 2_000) : process.seconds(2, 30), this::compete),
@@ -178,7 +178,7 @@ final class Contender {
     }
 
     private void tryOnce(String lock, Consumer<Held> work) {
-        var unused = acquire(request(lock), work, this::runJobs);
+        var _ = acquire(request(lock), work, this::runJobs);
     }
 
     private CompletableFuture<MusterLock> acquire(LockRequest request, Consumer<Held> work, Runnable otherwise) {

@@ -88,7 +88,7 @@ final class Judge {
         violations.addAll(Progress.checkViews(observations.outdatedViews, conditions));
         violations.addAll(Progress.checkWrites(observations.writes, conditions));
         violations.sort(Comparator.comparingLong(Violation::at));
-        return violations;
+        return List.copyOf(violations);
     }
 
     private void checkInstances(int epoch) {

@@ -42,7 +42,7 @@ final class Registrant {
         String id = process.name() + "-" + number;
         Registration registration =
                 process.client.announce(ServiceInstance.of(service, id).endpoint("grpc", "10.0.0.1", 8080));
-        var unused = registration.onState(state -> stateChanged(id, state));
+        var _ = registration.onState(state -> stateChanged(id, state));
         Observations observations = process.stage.observations;
         observations.registrations.add(() -> new RegistrationHistory(
                 process.name(),

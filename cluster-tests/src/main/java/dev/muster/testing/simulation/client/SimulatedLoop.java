@@ -44,7 +44,7 @@ public final class SimulatedLoop implements EventLoop {
     @Override
     public void restart(Supervisor supervisor) {
         isRestarting = true;
-        var unused = host.schedule(Duration.ofNanos(supervisor.pauseNanos()), () -> {
+        var _ = host.schedule(Duration.ofNanos(supervisor.pauseNanos()), () -> {
             if (!(supervisor.failure() instanceof OutOfMemoryError)) {
                 throw new AssertionError("a task of the client on " + host + " has failed", supervisor.failure());
             }
@@ -133,7 +133,7 @@ public final class SimulatedLoop implements EventLoop {
             running = this;
             tasks.element().run();
             running = null;
-            var unused = host.schedule(busy, this::end);
+            var _ = host.schedule(busy, this::end);
         }
 
         private void end() {

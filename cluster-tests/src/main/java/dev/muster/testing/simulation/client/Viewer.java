@@ -44,7 +44,7 @@ final class Viewer {
     }
 
     private void follow() {
-        var unused = view.onChange(this::received);
+        var _ = view.onChange(this::received);
         process.stage.observations.addSampler(this::sample);
         process.onClose(() -> closed = true);
         process.beginAfter(process.seconds(10, 200), () -> {

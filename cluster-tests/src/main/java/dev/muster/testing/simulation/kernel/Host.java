@@ -46,7 +46,7 @@ public final class Host implements Executor {
 
     @Override
     public void execute(Runnable task) {
-        var unused = scheduler.submit(this, 0, task);
+        var _ = scheduler.submit(this, 0, task);
     }
 
     /** Runs the task after the delay. */

@@ -130,7 +130,7 @@ public final class Scheduler {
 
     /** Lets this time pass. */
     public void runFor(Duration time) {
-        var unused = runUntil(() -> false, time);
+        var _ = runUntil(() -> false, time);
     }
 
     /** Runs until the condition holds, but for no longer than the limit. Returns whether it holds. */

@@ -57,7 +57,7 @@ final class CommittedLog {
     /** A leader has committed the entry. An earlier leader may have done so, too. */
     void add(Entry entry) {
         if (entry.index() <= located.index()) {
-            var unused = commitOf(entry);
+            var _ = commitOf(entry);
             return;
         }
         Commit commit =

@@ -211,7 +211,7 @@ final class LeaderRole {
     }
 
     private void later(Duration delay, Runnable task) {
-        var unused = host.schedule(delay, () -> {
+        var _ = host.schedule(delay, () -> {
             if (!ended) {
                 task.run();
             }

@@ -29,7 +29,7 @@ final class Link {
         if (receiver != null && log.network().reaches(from.name(), to)) {
             long now = from.scheduler().nanoTime();
             lastArrival = Math.max(lastArrival, now + log.network().delay().toNanos());
-            var unused = receiver.host().schedule(Duration.ofNanos(lastArrival - now), () -> message.accept(receiver));
+            var _ = receiver.host().schedule(Duration.ofNanos(lastArrival - now), () -> message.accept(receiver));
         }
     }
 }

@@ -147,14 +147,14 @@ final class RaftNode {
                 requestVotes(true);
             }
         }
-        var unused = host.schedule(Duration.ofNanos(electionNanos - host.nanoTime()), this::checkElectionTimeout);
+        var _ = host.schedule(Duration.ofNanos(electionNanos - host.nanoTime()), this::checkElectionTimeout);
     }
 
     /** The port of the leader refuses connections. {@code rank} followers start their elections before this one. */
     void onLeaderDied(int rank) {
         long ended = term();
         Duration noticed = log.network().delay().multipliedBy(3);
-        var unused = host.schedule(ELECTION_DELAY.multipliedBy(rank).plus(noticed), () -> succeedLeaderOf(ended));
+        var _ = host.schedule(ELECTION_DELAY.multipliedBy(rank).plus(noticed), () -> succeedLeaderOf(ended));
     }
 
     /** Starts an election at once, if this node still follows the leader of that term and has an entry of it. */

@@ -101,7 +101,7 @@ public final class SimulatedReplica implements Replica {
         }
         raft.start();
         applySoon();
-        var unused = host.schedule(CLOCK_INTERVAL, this::advanceClock);
+        var _ = host.schedule(CLOCK_INTERVAL, this::advanceClock);
     }
 
     /** Applies no entry for this time. The node still votes and stores entries. */
@@ -299,7 +299,7 @@ public final class SimulatedReplica implements Replica {
         CompletableFuture<Void> attempt = new CompletableFuture<>();
         transfer = attempt;
         role.transferTo(successor);
-        var unused = host.schedule(TRANSFER_TIMEOUT, () -> {
+        var _ = host.schedule(TRANSFER_TIMEOUT, () -> {
             role.transferTo("");
             attempt.completeExceptionally(
                     ReplicaException.of(Reason.REASON_UNAVAILABLE, successor + " did not take over"));
@@ -325,7 +325,7 @@ public final class SimulatedReplica implements Replica {
     /** Ends the process, after a transfer of the leadership if this node has it. */
     @Override
     public void close() {
-        var unused = transferLeadership("", StepDownReason.SHUTDOWN)
+        var _ = transferLeadership("", StepDownReason.SHUTDOWN)
                 .whenComplete((transferred, failure) -> host.execute(host::kill));
     }
 
@@ -345,7 +345,7 @@ public final class SimulatedReplica implements Replica {
                     .setBarrier(Barrier.getDefaultInstance())
                     .build());
         }
-        var unused = host.schedule(CLOCK_INTERVAL, this::advanceClock);
+        var _ = host.schedule(CLOCK_INTERVAL, this::advanceClock);
     }
 
     private void applySoon() {
@@ -354,14 +354,14 @@ public final class SimulatedReplica implements Replica {
             if (!raft.isLeader() && scheduler.random().nextInt(ROUNDS_PER_LAG) == 0) {
                 lag(scheduler.between(APPLY_DELAY, LONGEST_LAG));
             }
-            var unused = host.schedule(scheduler.between(Duration.ZERO, APPLY_DELAY), this::applyCommitted);
+            var _ = host.schedule(scheduler.between(Duration.ZERO, APPLY_DELAY), this::applyCommitted);
         }
     }
 
     /** Applies one entry in each task, so that other tasks see the states between them. */
     private void applyCommitted() {
         if (host.nanoTime() < lagsUntilNanos) {
-            var unused = host.schedule(Duration.ofNanos(lagsUntilNanos - host.nanoTime()), this::applyCommitted);
+            var _ = host.schedule(Duration.ofNanos(lagsUntilNanos - host.nanoTime()), this::applyCommitted);
         } else if (located.index() >= disk.commitIndex) {
             appliesSoon = false;
         } else {
@@ -410,7 +410,7 @@ public final class SimulatedReplica implements Replica {
     private void startTerm() {
         long term = raft.term();
         Command first = TermStart.command(node(), log.genesis(), state(), 0, 0);
-        var unused = proposals
+        var _ = proposals
                 .submit(List.of(first))
                 .get(0)
                 .thenAccept(result -> host.execute(() -> onTermStarted(term, result)));

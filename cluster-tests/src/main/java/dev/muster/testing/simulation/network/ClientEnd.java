@@ -85,7 +85,7 @@ final class ClientEnd<Q, R> extends ClientCall<Q, R> {
             return null;
         }
         // Throws if the deadline has another ticker, such as the real clock.
-        var unused = first.isBefore(Deadline.after(0, TimeUnit.NANOSECONDS, host.ticker()));
+        var _ = first.isBefore(Deadline.after(0, TimeUnit.NANOSECONDS, host.ticker()));
         return Duration.ofNanos(first.timeRemaining(TimeUnit.NANOSECONDS));
     }
 

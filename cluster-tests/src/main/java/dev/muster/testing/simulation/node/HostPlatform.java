@@ -49,14 +49,14 @@ record HostPlatform(Host host, SimulatedNetwork network) implements Platform, No
 
     @Override
     public void schedule(Duration delay, Runnable task) {
-        var unused = host.schedule(delay, task);
+        var _ = host.schedule(delay, task);
     }
 
     @Override
     public <T> CompletableFuture<T> withTimeout(CompletableFuture<T> future, Duration timeout) {
         if (!future.isDone()) {
             Timer timer = host.schedule(timeout, () -> future.completeExceptionally(new TimeoutException()));
-            var unused = future.whenComplete((value, failure) -> timer.cancel());
+            var _ = future.whenComplete((value, failure) -> timer.cancel());
         }
         return future;
     }
@@ -101,7 +101,7 @@ record HostPlatform(Host host, SimulatedNetwork network) implements Platform, No
 
         @Override
         public void schedule(Duration delay, Runnable task) {
-            var unused = host.schedule(delay, () -> {
+            var _ = host.schedule(delay, () -> {
                 if (!closed) {
                     task.run();
                 }

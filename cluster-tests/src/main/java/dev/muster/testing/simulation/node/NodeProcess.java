@@ -62,8 +62,7 @@ final class NodeProcess {
             serve();
         } else {
             // No client may read a restored state before the new epoch has begun.
-            var unused =
-                    replica.awaitRevision(1).thenRun(() -> platform.executor().execute(this::serve));
+            var _ = replica.awaitRevision(1).thenRun(() -> platform.executor().execute(this::serve));
         }
     }
 
@@ -82,7 +81,7 @@ final class NodeProcess {
     /** Transfers the leadership, sends the clients to other nodes, and ends. */
     void stop() {
         host.execute(() -> {
-            var unused = replica.transferLeadership("", StepDownReason.SHUTDOWN)
+            var _ = replica.transferLeadership("", StepDownReason.SHUTDOWN)
                     .whenComplete((transferred, failure) -> host.execute(this::endStreams));
         });
     }
@@ -100,7 +99,7 @@ final class NodeProcess {
                 Retention.DEFAULT,
                 calls,
                 report -> host.scheduler().trace(host.name(), "reports: " + report));
-        var unused = RegistryServices.start(replica, rpc, calls, events);
+        var _ = RegistryServices.start(replica, rpc, calls, events);
         serves = true;
     }
 

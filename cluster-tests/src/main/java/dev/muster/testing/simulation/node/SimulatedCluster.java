@@ -89,7 +89,7 @@ public final class SimulatedCluster {
         leader().ifPresent(node -> {
             SimulatedReplica replica = node.replica();
             node.host().execute(() -> {
-                var unused = replica.transferLeadership("");
+                var _ = replica.transferLeadership("");
             });
         });
     }

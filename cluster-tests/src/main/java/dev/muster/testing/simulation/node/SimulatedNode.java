@@ -72,7 +72,7 @@ public final class SimulatedNode {
     public void takeSnapshot() {
         SimulatedReplica replica = replica();
         host().execute(() -> {
-            var unused = replica.takeSnapshot();
+            var _ = replica.takeSnapshot();
         });
     }
 

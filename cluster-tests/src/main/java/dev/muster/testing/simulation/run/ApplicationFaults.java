@@ -42,7 +42,7 @@ final class ApplicationFaults {
     }
 
     void start() {
-        var unused = scheduler.schedule(scheduler.between(Duration.ZERO, LONGEST_BREAK), this::inject);
+        var _ = scheduler.schedule(scheduler.between(Duration.ZERO, LONGEST_BREAK), this::inject);
     }
 
     /** Ends the current fault, and begins no further one. */
@@ -54,7 +54,7 @@ final class ApplicationFaults {
     private void inject() {
         if (!stopped) {
             repair = world.anyOf(faults).apply(world.anyOf(world.applications.all()));
-            var unused = scheduler.schedule(world.faultTime(), () -> {
+            var _ = scheduler.schedule(world.faultTime(), () -> {
                 end();
                 start();
             });

@@ -49,6 +49,6 @@ final class Balancer {
                 failures.merge(node.address(), 1, Integer::sum);
             }
         }
-        var unused = world.scheduler.schedule(CHECK_INTERVAL, this::check);
+        var _ = world.scheduler.schedule(CHECK_INTERVAL, this::check);
     }
 }

@@ -82,9 +82,9 @@ final class Scenario {
             boolean silent = world.chance(50);
             (silent ? Fault.ENDPOINT_SILENT : Fault.ENDPOINT_REFUSES).note(scheduler, DEAD_ENDPOINT);
             if (silent) {
-                var unused = world.network.isolate(DEAD_ENDPOINT);
+                var _ = world.network.isolate(DEAD_ENDPOINT);
             }
         }
-        return endpoints;
+        return List.copyOf(endpoints);
     }
 }

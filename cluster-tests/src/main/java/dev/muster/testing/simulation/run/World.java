@@ -91,7 +91,7 @@ final class World {
 
     /** Drops all packets of the node's machine. If the node leads, its followers notice that before their timeout. */
     SimulatedNetwork.Cut silence(SimulatedNode node) {
-        var unused = scheduler.schedule(
+        var _ = scheduler.schedule(
                 scheduler.between(LOST_HOST, LOST_HOST.plusMillis(100)), () -> cluster.noticeLostHost(node));
         return network.isolate(node.name());
     }

@@ -152,7 +152,7 @@ final class BlockedPortTest {
     private void keepWriting(ManagedChannel channel) {
         writes.add(LeasesGrpc.newFutureStub(channel)
                 .grant(GrantLeaseRequest.newBuilder().setTtlMillis(TTL_MILLIS).build()));
-        var unused = app.schedule(Duration.ofMillis(230), () -> keepWriting(channel));
+        var _ = app.schedule(Duration.ofMillis(230), () -> keepWriting(channel));
     }
 
     private void assertWritesGoOnWithin(Duration limit) {

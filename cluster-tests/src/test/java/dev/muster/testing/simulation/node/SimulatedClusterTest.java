@@ -196,7 +196,7 @@ final class SimulatedClusterTest {
                     scheduler.random().nextBoolean() ? node : cluster.leader().orElse(node);
             Runnable repair = injectFault(cluster, network, victim);
             for (SimulatedNode each : cluster.nodes()) {
-                var unused = register(network, scheduler.newHost("app"), each, each + "-" + round);
+                var _ = register(network, scheduler.newHost("app"), each, each + "-" + round);
             }
             scheduler.runFor(scheduler.between(Duration.ZERO, Duration.ofSeconds(2)));
             if (scheduler.random().nextBoolean()) {

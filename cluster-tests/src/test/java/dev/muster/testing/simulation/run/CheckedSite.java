@@ -74,7 +74,7 @@ final class CheckedSite implements AutoCloseable {
         LogCapture.begin(scheduler);
         world = new World(scheduler, featureLevel);
         world.awaitReady();
-        var unused = world.network.isolate("gone:7700");
+        var _ = world.network.isolate("gone:7700");
         operator = connect(scheduler.newHost("operator"));
     }
 
@@ -101,7 +101,7 @@ final class CheckedSite implements AutoCloseable {
     }
 
     private static void tickRegularly(Host host, Checker checker) {
-        var unused = host.schedule(Duration.ofMillis(ProbeQueue.TICK_MILLIS), () -> {
+        var _ = host.schedule(Duration.ofMillis(ProbeQueue.TICK_MILLIS), () -> {
             checker.tick();
             tickRegularly(host, checker);
         });
@@ -204,7 +204,7 @@ final class CheckedSite implements AutoCloseable {
             if (exhausted.contains(host.name())) {
                 end.accept(new ProbeOutcome.Unknown("too many open files"));
             } else if (!CheckProblem.TIMEOUT.equals(problem)) {
-                var unused = host.schedule(
+                var _ = host.schedule(
                         scheduler.between(Duration.ofMillis(1), Duration.ofMillis(400)),
                         () -> end.accept(problem == null ? ProbeOutcome.PASSED : new ProbeOutcome.Failed(problem)));
             }

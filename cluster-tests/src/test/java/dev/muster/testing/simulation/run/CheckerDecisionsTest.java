@@ -61,7 +61,7 @@ final class CheckerDecisionsTest {
     }
 
     private void becomes(String listed, int seconds) {
-        var unused = site.scheduler.runUntil(() -> site.listed(1).equals(listed), ofSeconds(seconds));
+        var _ = site.scheduler.runUntil(() -> site.listed(1).equals(listed), ofSeconds(seconds));
         assertThat(site.listed(1)).isEqualTo(listed);
     }
 

@@ -139,7 +139,7 @@ final class CheckerSeedsTest {
                     }
                 });
             }
-            var unused = site.scheduler.schedule(ofSeconds(1), this::eachSecond);
+            var _ = site.scheduler.schedule(ofSeconds(1), this::eachSecond);
         }
 
         private void changeTarget(int target) {
@@ -148,7 +148,7 @@ final class CheckerSeedsTest {
             }
             site.scheduler.trace("TARGET", target + ": " + site.problems.get(target));
             if (world.chance(6)) {
-                var unused = site.operator.writeDirectAsync(Change.update(
+                var _ = site.operator.writeDirectAsync(Change.update(
                         CheckedSite.key(target), InstanceUpdate.none().status(InstanceStatus.DRAINING)));
             }
         }
@@ -171,7 +171,7 @@ final class CheckerSeedsTest {
             } else {
                 repair = world.network.isolate(host.name())::repair;
             }
-            var unused = site.scheduler.schedule(world.faultTime(), repair);
+            var _ = site.scheduler.schedule(world.faultTime(), repair);
         }
 
         /** No drain ends, and each new status was true a short time ago. */

@@ -74,7 +74,7 @@ final class CrashDecisionsTest {
     void resetClientReturnsInTimeAlthoughTheOtherNodesAreSilent() {
         Member member = start(2, follower).get(0);
         String machine = member.host().name();
-        var unused = network.cut((from, to) -> from.equals(machine) && !to.equals(follower.name()));
+        var _ = network.cut((from, to) -> from.equals(machine) && !to.equals(follower.name()));
 
         service.disconnect(member, Duration.ZERO);
 
@@ -87,7 +87,7 @@ final class CrashDecisionsTest {
         List<Member> members = start(4, leader);
 
         members.get(0).host().pause();
-        var unused = network.cut((from, to) -> to.equals(members.get(1).host().name()));
+        var _ = network.cut((from, to) -> to.equals(members.get(1).host().name()));
 
         pass(ofMinutes(4));
         assertNobodyIsSuspected();

@@ -153,7 +153,7 @@ final class CrashSeedsTest {
             Member member = service.start(number, world.cluster().nodes(), true);
             members.put(number, member);
             site.problems.remove(number);
-            var unused = member.lock().thenRun(() -> lockHolders.add(member));
+            var _ = member.lock().thenRun(() -> lockHolders.add(member));
         }
 
         private void disturbRegularly() {
@@ -194,7 +194,7 @@ final class CrashSeedsTest {
         }
 
         private void setStatus(Member member, InstanceStatus status) {
-            var unused = site.operator.writeDirectAsync(Change.update(
+            var _ = site.operator.writeDirectAsync(Change.update(
                     InstanceKey.of("app", String.valueOf(member.number())),
                     InstanceUpdate.none().status(status)));
         }
@@ -203,7 +203,7 @@ final class CrashSeedsTest {
             ManagedChannel channel = world.network.connect(
                     tools, world.anyOf(world.cluster().nodes()).address());
             after(ofSeconds(10), channel::shutdownNow);
-            var unused = MaintenanceGrpc.newFutureStub(channel)
+            var _ = MaintenanceGrpc.newFutureStub(channel)
                     .start(StartMaintenanceRequest.newBuilder()
                             .setScope(MaintenanceScope.newBuilder().setHost("127.0.1." + member.number()))
                             .setDurationMillis(time.toMillis())
@@ -211,7 +211,7 @@ final class CrashSeedsTest {
         }
 
         private void after(Duration time, Runnable action) {
-            var unused = tools.schedule(time, action);
+            var _ = tools.schedule(time, action);
         }
     }
 }

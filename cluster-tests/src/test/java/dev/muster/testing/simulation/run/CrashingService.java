@@ -61,7 +61,7 @@ final class CrashingService {
                 site.world.network,
                 nodes.stream().map(SimulatedNode::address).toList(),
                 ttl);
-        var unused = (crashDetection ? client.withCrashDetection() : client)
+        var _ = (crashDetection ? client.withCrashDetection() : client)
                 .announce(ServiceInstance.of("app", String.valueOf(number))
                         .endpoint("http", "127.0.1." + number, number)
                         .metadata(Check.METADATA_KEY, "{\"http\":\"http\",\"every\":\"2s\",\"remove-after\":\"1m\"}"));
@@ -74,7 +74,7 @@ final class CrashingService {
         site.scheduler.trace("FAULT", member.host().name() + " is disconnected for " + time);
         site.world.network.reset(member.host().name());
         Cut refusal = site.world.network.refuse(member.host().name());
-        var unused = site.scheduler.schedule(time, refusal::repair);
+        var _ = site.scheduler.schedule(time, refusal::repair);
     }
 
     InstanceRecord instance(Member member) {

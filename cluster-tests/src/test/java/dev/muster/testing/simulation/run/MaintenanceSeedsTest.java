@@ -161,7 +161,7 @@ final class MaintenanceSeedsTest {
             IntStream.rangeClosed(1, HOSTS)
                     .filter(host -> !site.problems.containsKey(host))
                     .forEach(host -> lastHealthy[host] = seconds);
-            var unused = site.scheduler.schedule(ofSeconds(1), this::eachSecond);
+            var _ = site.scheduler.schedule(ofSeconds(1), this::eachSecond);
         }
 
         private void follow(SimulatedCluster cluster) {
@@ -205,7 +205,7 @@ final class MaintenanceSeedsTest {
 
         private void start(MaintenanceScope scope) {
             site.scheduler.trace("OPERATOR", "starts maintenance of " + Scope.of(scope));
-            var unused = stub().start(StartMaintenanceRequest.newBuilder()
+            var _ = stub().start(StartMaintenanceRequest.newBuilder()
                     .setScope(scope)
                     .setDurationMillis(world.chance(30) ? 10_000 : 0)
                     .build());
@@ -213,20 +213,20 @@ final class MaintenanceSeedsTest {
 
         private void end(MaintenanceScope scope) {
             site.scheduler.trace("OPERATOR", "ends maintenance of " + Scope.of(scope));
-            var unused = stub().end(
+            var _ = stub().end(
                             EndMaintenanceRequest.newBuilder().setScope(scope).build());
         }
 
         private MaintenanceGrpc.MaintenanceFutureStub stub() {
             ManagedChannel channel = world.network.connect(
                     tools, world.anyOf(world.cluster().nodes()).address());
-            var unused = tools.schedule(ofSeconds(10), channel::shutdownNow);
+            var _ = tools.schedule(ofSeconds(10), channel::shutdownNow);
             return MaintenanceGrpc.newFutureStub(channel);
         }
 
         private void updateMetadata(int host) {
             InstanceUpdate update = InstanceUpdate.none().metadata(Map.of("note", "at " + seconds));
-            var unused = site.operator
+            var _ = site.operator
                     .writeDirectAsync(Change.update(CheckedSite.key(host), update))
                     .thenRun(() -> reached.add("updated with a check"));
         }
@@ -241,7 +241,7 @@ final class MaintenanceSeedsTest {
             SimulatedCluster cluster = judged;
             Long attempt = -1L - seconds;
             drained.put(listed.id(), attempt);
-            var unused = site.operator
+            var _ = site.operator
                     .writeDirectAsync(new Change.Update(
                             InstanceKey.of("app", listed.id()),
                             InstanceUpdate.none().status(status),
@@ -259,7 +259,7 @@ final class MaintenanceSeedsTest {
             List<String> endpoints = World.FIRST_SITE.stream()
                     .map(SimulatedCluster.Member::address)
                     .toList();
-            var unused = SimulatedClients.connect(processes[host], world.network, endpoints, ofSeconds(3))
+            var _ = SimulatedClients.connect(processes[host], world.network, endpoints, ofSeconds(3))
                     .announce(ServiceInstance.of("app", String.valueOf(host)).endpoint("http", "127.0.1." + host, 80));
         }
 
@@ -276,7 +276,7 @@ final class MaintenanceSeedsTest {
             } else {
                 process.pause();
             }
-            var unused = site.scheduler.schedule(time, kills ? () -> startProcess(host) : process::resume);
+            var _ = site.scheduler.schedule(time, kills ? () -> startProcess(host) : process::resume);
         }
 
         private void judge(RegistryState state) {

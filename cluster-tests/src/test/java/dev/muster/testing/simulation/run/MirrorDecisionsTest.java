@@ -145,7 +145,7 @@ final class MirrorDecisionsTest {
 
     @Test
     void changedCopyOfASiteWithoutContactStaysUntilStale() {
-        var unused = worlds.cut(home, east);
+        var _ = worlds.cut(home, east);
         pass(20);
         replaceMetadata(COPIES, "e1", NOTE);
         stays(STALE_SECONDS - 30, COPIES, "e1");
@@ -272,7 +272,7 @@ final class MirrorDecisionsTest {
 
         east.add("orders", "e1");
         within(1, ORDERS, "east.e1");
-        var unused = worlds.cut(home, east);
+        var _ = worlds.cut(home, east);
         pass(STALE_SECONDS + 2);
         assertThat(logged)
                 .containsOnlyOnce(
@@ -336,7 +336,7 @@ final class MirrorDecisionsTest {
         home.write(Change.deregister(InstanceKey.of("plain", "h1")));
         within(1, "default/pay", "east.e1", "east.e2", "west.w1");
         stays(3, "default/plain");
-        var unused = worlds.cut(home, east);
+        var _ = worlds.cut(home, east);
         within(16, "default/search", "h1", "west.w1");
     }
 
@@ -437,7 +437,7 @@ final class MirrorDecisionsTest {
         remove(home, "h1");
         remove(west, "w1");
         pass(1);
-        var unused = worlds.cut(home, east);
+        var _ = worlds.cut(home, east);
         pass(20);
         SiteReport report = home.report(east);
         mirror.kill();
@@ -454,7 +454,7 @@ final class MirrorDecisionsTest {
     void successorDoesNotWriteItsOlderList() {
         Host second = home.startMirror();
         pass(15);
-        var unused = worlds.network.cut((from, to) -> from.startsWith("east") && to.equals(second.name()));
+        var _ = worlds.network.cut((from, to) -> from.startsWith("east") && to.equals(second.name()));
         east.add("orders", "e2");
         pass(2 * STALE_SECONDS);
         mirror.kill();

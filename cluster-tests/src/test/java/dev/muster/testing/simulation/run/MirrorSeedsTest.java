@@ -86,11 +86,11 @@ final class MirrorSeedsTest {
             place.disasters.takeBackup();
             dice.pass(ofSeconds(1), ofSeconds(10));
             if (dice.chance(50)) {
-                var unused = worlds.scheduler.schedule(
+                var _ = worlds.scheduler.schedule(
                         dice.faultTime(), worlds.cut(place, dice.anyOf(place.others()))::repair);
             }
             for (int i = 0; i < 2; i++) {
-                var unused = worlds.scheduler.schedule(
+                var _ = worlds.scheduler.schedule(
                         worlds.scheduler.between(Duration.ZERO, ofSeconds(15)), this::disturbMirror);
             }
             NodeFaults faults = new NodeFaults(place.world);
@@ -121,7 +121,7 @@ final class MirrorSeedsTest {
             } else {
                 repair = worlds.network.isolate(host.name())::repair;
             }
-            var unused = worlds.scheduler.schedule(dice.faultTime(), repair);
+            var _ = worlds.scheduler.schedule(dice.faultTime(), repair);
         }
 
         private void eachSecond() {
@@ -130,7 +130,7 @@ final class MirrorSeedsTest {
                                 dice.anyOf(List.copyOf(BELOW.keySet())), dice.anyOf(List.of("a", "b", "c")))
                         .version(dice.anyOf(List.of("1", "2")))
                         .status(dice.chance(70) ? InstanceStatus.UP : InstanceStatus.DRAINING);
-                var unused = dice.anyOf(worlds.places)
+                var _ = dice.anyOf(worlds.places)
                         .operator
                         .writeDirectAsync(dice.chance(50) ? Change.register(any) : Change.deregister(any.key()));
                 if (dice.chance(20)) {
@@ -138,7 +138,7 @@ final class MirrorSeedsTest {
                 }
             }
             worlds.places.forEach(place -> place.others().forEach(other -> assertNoGap(place, other)));
-            var unused = worlds.scheduler.schedule(ofSeconds(1), this::eachSecond);
+            var _ = worlds.scheduler.schedule(ofSeconds(1), this::eachSecond);
         }
 
         /** An update with an expected revision replaces all metadata, and so deletes the owner. */
@@ -149,7 +149,7 @@ final class MirrorSeedsTest {
                     .toList();
             if (!copies.isEmpty()) {
                 InstanceRecord copy = dice.anyOf(copies);
-                var unused = place.operator.writeDirectAsync(new Change.Update(
+                var _ = place.operator.writeDirectAsync(new Change.Update(
                         InstanceKey.of(namespace, service, copy.id()),
                         InstanceUpdate.none().metadata(Map.of("note", "slow")),
                         0,

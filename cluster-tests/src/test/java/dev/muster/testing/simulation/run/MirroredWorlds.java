@@ -61,7 +61,7 @@ final class MirroredWorlds implements AutoCloseable {
         this.scheduler = scheduler;
         LogCapture.begin(scheduler);
         network = new SimulatedNetwork(scheduler);
-        var unused = network.isolate("gone:7700");
+        var _ = network.isolate("gone:7700");
         places = Stream.of("home", "east", "west")
                 .map(name -> new Place(name, featureLevel))
                 .toList();
@@ -168,7 +168,7 @@ final class MirroredWorlds implements AutoCloseable {
                     host::nanoTime,
                     () -> Instant.ofEpochMilli(host.epochMillis()),
                     lock -> {
-                        var unused = ((HeldLock) lock).closeAsync();
+                        var _ = ((HeldLock) lock).closeAsync();
                     },
                     log.andThen(line -> scheduler.trace(host.name(), line)));
             MirrorSettings sites = new MirrorSettings(
@@ -189,7 +189,7 @@ final class MirroredWorlds implements AutoCloseable {
         }
 
         private static void tickRegularly(Host host, Mirror mirror) {
-            var unused = host.schedule(ofMillis(Mirror.TICK_MILLIS), () -> {
+            var _ = host.schedule(ofMillis(Mirror.TICK_MILLIS), () -> {
                 mirror.tick();
                 tickRegularly(host, mirror);
             });

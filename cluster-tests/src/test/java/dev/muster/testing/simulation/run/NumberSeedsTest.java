@@ -242,7 +242,7 @@ final class NumberSeedsTest {
                 use(host.name(), name, number.toLong(), 1);
                 reached.add("number without a cluster", world.cluster().leader().isEmpty() ? 1 : 0);
             }
-            var unused = host.schedule(scheduler.between(Duration.ZERO, ofSeconds(1)), () -> takeNumbers(host, client));
+            var _ = host.schedule(scheduler.between(Duration.ZERO, ofSeconds(1)), () -> takeNumbers(host, client));
         }
 
         private void use(String user, String name, long first, int size) {

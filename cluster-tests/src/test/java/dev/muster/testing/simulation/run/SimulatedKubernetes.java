@@ -82,7 +82,7 @@ final class SimulatedKubernetes implements KubernetesApi {
         Watch watch = new Watch(namespace, receiver, new CompletableFuture<>());
         watches.add(watch);
         history.stream().skip(Integer.parseInt(version)).forEach(slice -> send(watch, slice));
-        var unused = host.schedule(Duration.ofSeconds(WATCH_SECONDS), () -> {
+        var _ = host.schedule(Duration.ofSeconds(WATCH_SECONDS), () -> {
             if (fault != Fault.SWALLOWED_WATCHES) {
                 watch.end().complete(version());
             }

@@ -51,7 +51,7 @@ final class TimedClient {
                 new SimulatedLoop(host),
                 new SplittableRandom(world.scheduler.random().nextLong()),
                 address -> world.network.connect(host, address));
-        var unused = host.schedule(world.scheduler.between(Duration.ZERO, Duration.ofSeconds(1)), this::start);
+        var _ = host.schedule(world.scheduler.between(Duration.ZERO, Duration.ofSeconds(1)), this::start);
     }
 
     private void start() {
@@ -80,7 +80,7 @@ final class TimedClient {
                     failures += failure == null ? 0 : 1;
                     longestNanos = longestWait().toNanos();
                     waitingSince = Long.MAX_VALUE;
-                    var unused = host.schedule(Duration.ofMillis(kind == Kind.BUSY ? 50 : 250), this::write);
+                    var _ = host.schedule(Duration.ofMillis(kind == Kind.BUSY ? 50 : 250), this::write);
                 });
     }
 

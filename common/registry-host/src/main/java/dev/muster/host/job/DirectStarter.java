@@ -36,7 +36,7 @@ final class DirectStarter implements Starter {
                 .inheritIO();
         restoreLocale(builder.environment());
         process = HelperProcesses.start(builder);
-        var unused = process.onExit().thenRun(changed);
+        var _ = process.onExit().thenRun(changed);
     }
 
     /** Restores the caller's {@code LC_ALL}, which the launcher may have overridden for the JVM. */

@@ -75,7 +75,7 @@ final class GroupSignalDetector implements AutoCloseable {
             process.getOutputStream().flush();
             for (int step = 0; step < STEPS && !HelperProcesses.ends(process, STEP); step++) {
                 if (process.getInputStream().available() > 0) {
-                    var unused = process.getInputStream().read();
+                    var _ = process.getInputStream().read();
                     return;
                 }
             }

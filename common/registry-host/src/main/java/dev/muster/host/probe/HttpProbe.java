@@ -63,7 +63,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
         }
         headers.forEach((name, value) -> head.append(name + ": " + value + "\r\n"));
         head.append("Connection: close\r\n\r\n");
-        var unused = context.writeAndFlush(ByteBufUtil.writeAscii(context.alloc(), head));
+        var _ = context.writeAndFlush(ByteBufUtil.writeAscii(context.alloc(), head));
     }
 
     @Override

@@ -59,7 +59,7 @@ final class PostgresProbe extends ByteToMessageDecoder {
 
     private static void send(ChannelHandlerContext context, int code, String parameters) {
         byte[] bytes = parameters.getBytes(UTF_8);
-        var unused = context.writeAndFlush(context.alloc()
+        var _ = context.writeAndFlush(context.alloc()
                 .buffer()
                 .writeInt(2 * Integer.BYTES + bytes.length)
                 .writeInt(code)

@@ -66,6 +66,6 @@ public final class ProbeClient implements AutoCloseable {
     /** Ends all probes without an outcome. Called on another thread. */
     @Override
     public void close() {
-        var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
+        var _ = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
     }
 }

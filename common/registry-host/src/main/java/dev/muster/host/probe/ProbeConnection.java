@@ -56,7 +56,7 @@ final class ProbeConnection extends ChannelInboundHandlerAdapter {
             giveUp(e);
             return;
         }
-        var unused = opened.connect(address).addListener(connected -> {
+        var _ = opened.connect(address).addListener(connected -> {
             if (!connected.isSuccess()) {
                 notConnected(Throwables.getRootCause(connected.cause()));
             } else if (request.protocol() == ProbeRequest.Protocol.TCP) {
@@ -107,7 +107,7 @@ final class ProbeConnection extends ChannelInboundHandlerAdapter {
         SslHandler handler = new SslHandler(tls.newEngine(socket.alloc()));
         handler.setHandshakeTimeoutMillis(0);
         hasBegunTls = true;
-        var unused = handler.handshakeFuture().addListener(handshake -> {
+        var _ = handler.handshakeFuture().addListener(handshake -> {
             if (!handshake.isSuccess()) {
                 broken(handshake.cause());
                 return;
@@ -197,7 +197,7 @@ final class ProbeConnection extends ChannelInboundHandlerAdapter {
      */
     private static void close(Channel channel) {
         ChannelHandlerContext socket = channel.pipeline().firstContext();
-        var unused = channel.close();
+        var _ = channel.close();
         if (channel.isOpen()) {
             var unusedForced = socket.close();
         }

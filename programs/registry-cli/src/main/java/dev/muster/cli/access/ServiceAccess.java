@@ -54,7 +54,7 @@ record ServiceAccess(String name, List<AccessRule> rules, boolean adopts) {
         if (name.length() > MAX_NAME || name.contains("=")) {
             throw CliException.invalid("'" + name + "'", "the name of a service, up to " + MAX_NAME + " characters");
         }
-        var unused = CertificateOwners.parse(List.of(name));
+        var _ = CertificateOwners.parse(List.of(name));
         List<AccessRule> rules = new ArrayList<>(List.of(new AccessRule(Set.of(Permission.READ), namespace, "*")));
         if (registers) {
             rules.add(new AccessRule(Set.of(Permission.REGISTER), namespace, name));

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -117,7 +116,7 @@ public record HostBundleCollector(Path proc, Optional<Path> process, Path config
                     .toList();
         } catch (IOException e) {
             bundle.missing("manifests", manifests + " cannot be read");
-            return new ArrayList<>();
+            return List.of();
         }
     }
 

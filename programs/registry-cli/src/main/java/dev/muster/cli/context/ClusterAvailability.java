@@ -99,7 +99,7 @@ public final class ClusterAvailability {
      */
     public static void requireFittingTls(CommandSettings settings, MusterClient client) {
         try {
-            var unused = askBriefly(settings, client.cluster()::members);
+            var _ = askBriefly(settings, client.cluster()::members);
         } catch (CompletionException e) {
             if (e.getCause() instanceof MusterException failure && isTlsMismatch(failure)) {
                 throw failure;

@@ -25,7 +25,7 @@ public record SinceArgument(
         try {
             Instant time = TimeText.parse(text);
             // Rejects a time that overflows epoch milliseconds, which requests use.
-            long unused = time.toEpochMilli();
+            long _ = time.toEpochMilli();
             return new SinceArgument(null, time);
         } catch (DateTimeException | ArithmeticException e) {
             throw new IllegalArgumentException(

@@ -64,7 +64,7 @@ public final class LogsCommand implements Callable<Integer> {
                     ended.completeExceptionally(closedOutput);
                 }
             };
-            var unused = ended.completeAsync(
+            var _ = ended.completeAsync(
                     () -> operator.logs(options, lineByLine),
                     work -> DaemonThreads.named("logs").newThread(work).start());
             var unusedHasEnded = context.stop().await(ended, StopSignal.UNLIMITED);

@@ -41,6 +41,6 @@ record BackupCheck(BackupReports backups) implements DoctorCheck {
                         "if this cluster has lost its data, restore one; otherwise move them to another folder"));
             }
         }
-        return findings;
+        return List.copyOf(findings);
     }
 }

@@ -34,7 +34,7 @@ final class DoctorCheckRunner {
                 findings.addAll(result(checks.get(i).subject(), results.get(i), limit));
             }
             findings.sort(Comparator.comparing(Finding::severity));
-            return findings;
+            return List.copyOf(findings);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return List.of(Finding.warning("doctor", "the examination was interrupted", "run it again"));

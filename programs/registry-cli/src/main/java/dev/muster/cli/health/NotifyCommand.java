@@ -95,7 +95,7 @@ public final class NotifyCommand implements Callable<Integer> {
     private Receiver receiver() {
         if (urlFile != null && command == null) {
             try {
-                var unused = WebhookUrl.read(urlFile);
+                var _ = WebhookUrl.read(urlFile);
             } catch (IOException e) {
                 throw new CliException(ExitCode.INVALID, "--url-file: " + e.getMessage(), e);
             }

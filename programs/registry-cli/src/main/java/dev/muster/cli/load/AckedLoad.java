@@ -66,7 +66,7 @@ public final class AckedLoad implements AutoCloseable {
         this.client = client;
         client.keyspaces().create(KeyspaceSpec.of(KEYSPACE).width(WIDTH));
         this.keys = client.keyspace(KEYSPACE);
-        var unused = timer.scheduleAtFixedRate(this::register, 0, MICROS_BETWEEN_WRITES, TimeUnit.MICROSECONDS);
+        var _ = timer.scheduleAtFixedRate(this::register, 0, MICROS_BETWEEN_WRITES, TimeUnit.MICROSECONDS);
         var unusedToo =
                 taker.scheduleWithFixedDelay(this::takeNumber, 0, MILLIS_BETWEEN_NUMBERS, TimeUnit.MILLISECONDS);
     }
@@ -157,7 +157,7 @@ public final class AckedLoad implements AutoCloseable {
         InstanceKey key = InstanceKey.of(SystemNames.NAMESPACE, SERVICE + number % SERVICES, "i-" + number);
         // Nobody connects to this endpoint.
         ServiceInstance instance = ServiceInstance.of(key).endpoint("none", "127.0.0.1", 1);
-        var unused = client.writeAsync(Change.register(instance)).whenComplete((result, failure) -> {
+        var _ = client.writeAsync(Change.register(instance)).whenComplete((result, failure) -> {
             if (failure == null) {
                 acknowledged.add(key.id());
                 times.add(System.nanoTime());

@@ -81,7 +81,7 @@ public final class ClosedLoop {
         for (int i = 0; i < inFlight; i++) {
             next();
         }
-        var unused = running.await(lengthNanos - (System.nanoTime() - begun), TimeUnit.NANOSECONDS);
+        var _ = running.await(lengthNanos - (System.nanoTime() - begun), TimeUnit.NANOSECONDS);
         long counted = micros.getTotalCount();
         double seconds = (System.nanoTime() - begun) / 1e9;
         running.await();
@@ -105,7 +105,7 @@ public final class ClosedLoop {
             long sent = System.nanoTime();
             CompletableFuture<?> answer = operation.apply(numbers.getAndIncrement());
             if (!answer.isDone()) {
-                var unused = answer.whenComplete((result, failure) -> {
+                var _ = answer.whenComplete((result, failure) -> {
                     answered(sent, failure);
                     next();
                 });

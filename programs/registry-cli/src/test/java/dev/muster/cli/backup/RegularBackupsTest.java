@@ -298,7 +298,7 @@ final class RegularBackupsTest {
                 .start();
         try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
             // The end of the process ends a read.
-            var unused = CompletableFuture.runAsync(
+            var _ = CompletableFuture.runAsync(
                     process::destroyForcibly,
                     CompletableFuture.delayedExecutor(LONGEST_WAIT.toSeconds(), TimeUnit.SECONDS));
             assertThat(output.readLine()).endsWith(" failed, next attempt in 10 s: File too large");

@@ -71,7 +71,7 @@ final class KeeperCommandTest {
     void listen() throws IOException {
         keeper = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         keeper.bind(UnixDomainSocketAddress.of(folder.resolve("control")));
-        var unused = CompletableFuture.runAsync(this::serve);
+        var _ = CompletableFuture.runAsync(this::serve);
     }
 
     @AfterEach

@@ -125,7 +125,7 @@ final class MirrorCommandTest {
 
     @Test
     void statusDoctorAndExplainNameARestore() {
-        var unused = east.client.lockAsync(LockRequest.of("muster.mirror")).join();
+        var _ = east.client.lockAsync(LockRequest.of("muster.mirror")).join();
         east.client.writeDirect(Change.register(ServiceInstance.of("mirror", "north")
                 .namespace("muster")
                 .endpoint("http", "127.0.0.1", 80)

@@ -188,11 +188,11 @@ final class KeeperMaintenanceTest {
             sessions.add(session);
             ServiceInstance own =
                     ServiceInstance.of("keeper", name).namespace("muster").endpoint("control", name, 1);
-            var unused = session.register(addresses == null ? own : own.metadata("addresses", addresses));
+            var _ = session.register(addresses == null ? own : own.metadata("addresses", addresses));
         }
 
         Keeper unit(String id, String host) {
-            var unused = session.register(ServiceInstance.of("shop", id).endpoint("http", host, 80));
+            var _ = session.register(ServiceInstance.of("shop", id).endpoint("http", host, 80));
             return this;
         }
     }

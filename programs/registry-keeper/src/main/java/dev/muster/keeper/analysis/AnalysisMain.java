@@ -18,7 +18,7 @@ final class AnalysisMain {
     public static void main(String[] arguments) throws IOException {
         // Exit with the keeper, because only the keeper enforces the time limit.
         ProcessHandle.current().parent().ifPresent(keeper -> {
-            var unused = keeper.onExit().thenRun(() -> Runtime.getRuntime().halt(1));
+            var _ = keeper.onExit().thenRun(() -> Runtime.getRuntime().halt(1));
         });
         volunteerForOomKiller();
         FileInputStream dump = new FileInputStream(FileDescriptor.in);

@@ -93,7 +93,7 @@ public record KeyExposure(List<Path> keeperFiles, boolean keeperHasSecret, Path 
         if (sharesUserWithNode || nodeFiles.stream().anyMatch(file -> canRead(other, file))) {
             owners.add(NODE);
         }
-        return owners;
+        return List.copyOf(owners);
     }
 
     private static boolean hasUser(Manifest unit, int id) {

@@ -84,7 +84,7 @@ final class NoFollowDirectory implements Closeable {
 
     /** Reports each symbolic link and special file among these entries and below them. */
     void findIrregular(List<Path> names, Consumer<Path> found) throws IOException {
-        var unused = visit(names, found, 0, MAX_VISITED);
+        var _ = visit(names, found, 0, MAX_VISITED);
     }
 
     /** Walks these entries recursively, and returns how many more entries may be visited. */

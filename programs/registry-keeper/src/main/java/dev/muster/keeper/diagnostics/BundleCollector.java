@@ -123,7 +123,7 @@ public final class BundleCollector {
         private void add(BundlePart part) {
             parts.add(part);
             // A failure does not matter here: the description is written again after the next part.
-            var unused = files.describe(time, target.facts(), parts, false);
+            var _ = files.describe(time, target.facts(), parts, false);
         }
 
         private void writeText(String file, String text) {

@@ -55,7 +55,7 @@ public final class LogGuard {
         if (tails.containsKey(log)) {
             guard(log);
             tails.remove(log);
-            var unused = link(log).toFile().delete();
+            var _ = link(log).toFile().delete();
         }
     }
 

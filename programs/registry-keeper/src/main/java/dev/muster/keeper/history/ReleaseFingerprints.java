@@ -11,6 +11,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
@@ -47,7 +48,7 @@ public final class ReleaseFingerprints {
         Map<String, String> files = new TreeMap<>(ProgramFiles.stamps(manifest));
         files.putAll(atLaunch);
         files.keySet().removeIf(SYSTEM.asMatchPredicate());
-        return files;
+        return Collections.unmodifiableMap(files);
     }
 
     /** Says which file is no longer as it was when the release began to serve; empty if all are. */

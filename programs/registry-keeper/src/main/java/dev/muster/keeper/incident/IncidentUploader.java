@@ -181,7 +181,7 @@ public final class IncidentUploader implements AutoCloseable {
         if (timeout == null) {
             signal.acquire();
         } else {
-            var unused = signal.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            var _ = signal.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS);
         }
         signal.drainPermits();
     }

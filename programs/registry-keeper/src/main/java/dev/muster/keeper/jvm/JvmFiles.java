@@ -74,7 +74,7 @@ public final class JvmFiles {
             throw new IOException(descriptor + " (expected: a regular file that is open for writing)");
         }
         // Reopen the file as a RandomAccessFile, because an interrupt would close a channel.
-        try (FileChannel unused = UntrustedFiles.seenBy(process.pid()).open(target(process, descriptor));
+        try (FileChannel _ = UntrustedFiles.seenBy(process.pid()).open(target(process, descriptor));
                 Stream<Path> own = Files.list(Path.of("/proc/self/fd"))) {
             Path opened = own.filter(each -> hasKey(each, file.fileKey()))
                     .findFirst()

@@ -30,7 +30,7 @@ interface HostFiles {
         @Override
         public Optional<String> variablesProblem(Path file, Optional<String> user) {
             try {
-                var unused = EnvironmentFile.read(new Manifest.Launch(user, List.of(file), List.of()));
+                var _ = EnvironmentFile.read(new Manifest.Launch(user, List.of(file), List.of()));
                 return Optional.empty();
             } catch (IOException e) {
                 return Optional.of(String.valueOf(e.getMessage()));
@@ -40,7 +40,7 @@ interface HostFiles {
         @Override
         public boolean isUser(String name) {
             try {
-                var unused = Account.named(name);
+                var _ = Account.named(name);
                 return true;
             } catch (IOException unknown) {
                 return false;

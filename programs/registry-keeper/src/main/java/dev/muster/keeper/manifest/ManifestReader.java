@@ -119,7 +119,7 @@ final class ManifestReader {
 
     private Manifest parse(MappingNode root, ProblemCollector problems) throws ManifestException {
         Section top = new Section(root, this::fillVariables, problems);
-        var unused = copies(top);
+        var _ = copies(top);
         // Only "muster deploy" uses this key.
         var unusedHosts = top.list("hosts");
         Manifest manifest = manifest(top);

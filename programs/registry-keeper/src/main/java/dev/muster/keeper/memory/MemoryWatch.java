@@ -319,7 +319,7 @@ public final class MemoryWatch implements AutoCloseable {
 
     private void release() {
         // Clears the interrupt flag, which would make the following file operations fail.
-        var unused = Thread.interrupted();
+        var _ = Thread.interrupted();
         try {
             if (jvm.isPresent()) {
                 jvm.get().close();

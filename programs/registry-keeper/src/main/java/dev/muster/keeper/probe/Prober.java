@@ -73,7 +73,7 @@ public final class Prober implements AutoCloseable {
             Target target, Map<String, Integer> ports, Duration timeout, Consumer<ProcessBuilder> setup) {
         CompletableFuture<ProbeOutcome> result = new CompletableFuture<>();
         FutureTask<ProbeOutcome> check = new FutureTask<>(() -> outcome(target, ports, setup));
-        var unused = result.whenComplete((outcome, cancelled) -> check.cancel(true));
+        var _ = result.whenComplete((outcome, cancelled) -> check.cancel(true));
         threads.execute(() -> {
             var unusedSame = result.completeOnTimeout(TIMEOUT, timeout.toMillis(), TimeUnit.MILLISECONDS);
             result.complete(run(check));
@@ -165,7 +165,7 @@ public final class Prober implements AutoCloseable {
                     break;
                 }
             } finally {
-                var unused = abort.thenAcceptAsync(Runnable::run, sockets.thread());
+                var _ = abort.thenAcceptAsync(Runnable::run, sockets.thread());
             }
         }
         return last;

@@ -53,7 +53,7 @@ final class ListingChecks {
 
     /** Discards the lookups of a unit, because earlier answers are stale after it has changed. */
     void forget(String unit) {
-        var unused = lookups.remove(unit);
+        var _ = lookups.remove(unit);
         answers.remove(unit);
     }
 

@@ -306,6 +306,8 @@ public final class UnitRegistrations implements AutoCloseable {
      *
      * @param fenced whether another process has replaced this unit's registration
      */
+    @SuppressWarnings(
+            "ReferenceEquality") // Justification: only the current registration counts, and no equal successor.
     private void register(String unit, DesiredRegistration desired, boolean fenced) {
         InstanceKey key = desired.instance.key();
         Optional<String> owner = Optional.empty();
@@ -340,6 +342,8 @@ public final class UnitRegistrations implements AutoCloseable {
     }
 
     /** Handles the registry's answer to a registration. */
+    @SuppressWarnings(
+            "ReferenceEquality") // Justification: only the current registration counts, and no equal successor.
     private void handleOutcome(String unit, Registration registration) {
         Entry entry = entries.get(unit);
         if (entry == null || entry.registration != registration) {
@@ -370,7 +374,7 @@ public final class UnitRegistrations implements AutoCloseable {
             listener.notRegistered(unit, desired.start, problem);
         }
         long millis = interval.toMillis();
-        var unused = thread.schedule(
+        var _ = thread.schedule(
                 () -> runLogged(unit, () -> {
                     Entry entry = entries.get(unit);
                     if (entry != null && entry.registration == null && entry.desired.start == desired.start) {
@@ -407,7 +411,7 @@ public final class UnitRegistrations implements AutoCloseable {
                 new Entry(entry.desired.with(last.status(status), entry.desired.claim), registration, entry.problem));
         if ((last.status() != status || registration.instance().status() != status)
                 && !registration.state().isFinal()) {
-            var unused = registration
+            var _ = registration
                     .updateAsync(InstanceUpdate.none().status(status))
                     .exceptionally(failure -> {
                         LOG.warn("cannot set the status of unit {} to {} yet: {}", unit, status, failure.getMessage());

@@ -95,7 +95,7 @@ public final class ReportPublisher implements AutoCloseable {
         this.isRegistered = isRegistered;
         this.aliases = aliases;
         this.clock = clock;
-        var unused = thread.scheduleWithFixedDelay(this::tick, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = thread.scheduleWithFixedDelay(this::tick, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Sets the reports of all units, by name. Returns at once. */

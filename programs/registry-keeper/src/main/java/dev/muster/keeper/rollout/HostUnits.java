@@ -162,7 +162,7 @@ public final class HostUnits implements AutoCloseable {
      * one if none is stored.
      */
     void adopt(Manifest manifest) throws IOException {
-        var unused = add(storedManifest(manifest.unit()).orElse(manifest), ManifestOrigin.STORED);
+        var _ = add(storedManifest(manifest.unit()).orElse(manifest), ManifestOrigin.STORED);
     }
 
     /** Supervises a unit, resuming from its state file. It replaces a unit with the same name. */
@@ -184,7 +184,7 @@ public final class HostUnits implements AutoCloseable {
         if (manifest.hasProcess()) {
             unit.deployer().orElseThrow().load(manifest);
         } else if (!manifest.equals(unit.manifest())) {
-            var unused = add(manifest);
+            var _ = add(manifest);
         }
     }
 

@@ -128,7 +128,7 @@ public final class StartupManifestLoader {
                 && parsed.units().stream().anyMatch(file -> file.name().equals(manifest))) {
             // The manifest no longer defines this copy. Keep supervising it until a rollout removes it, because it may
             // be the only copy that works.
-            var unused = units.recover(name);
+            var _ = units.recover(name);
         } else {
             units.markInvalid(
                     name,

@@ -231,7 +231,7 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
         MemoryWatch jvm = watch();
         Instant start = now();
         CompletableFuture<Boolean> firstAnswer = new CompletableFuture<>();
-        var unused = firstAnswer.thenRunAsync(() -> process.delay().extendForDump(start, now()), context.loop());
+        var _ = firstAnswer.thenRunAsync(() -> process.delay().extendForDump(start, now()), context.loop());
         boolean hasEnded = process.phase() == Phase.DOWN;
         // If the process has exited, keep an existing bundle: the previous keeper may have taken it from the live
         // process.

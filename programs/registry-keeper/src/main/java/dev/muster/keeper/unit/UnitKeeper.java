@@ -503,7 +503,7 @@ final class UnitKeeper implements Unit {
 
     /** Passes a result to the state machine on the event loop. */
     private <T> void whenDone(CompletableFuture<T> result, Consumer<T> event) {
-        var unused = result.thenAcceptAsync(
+        var _ = result.thenAcceptAsync(
                         value -> {
                             event.accept(value);
                             act();

@@ -68,7 +68,7 @@ public record BackupUnits(LocalHost host) {
         // A file alone proves nothing: it can be the backup of a former cluster.
         if (!host.await(
                 seconds, () -> !OwnedFiles.list(directory, "muster-*.backup").isEmpty() && hasGoodBackup())) {
-            var unused = host.muster()
+            var _ = host.muster()
                     .command("keeper", "logs", DAILY, "--lines", "10")
                     .exitCode(host.reply()::error);
             throw new RequestFailure("there is no good backup in " + directory + " after " + seconds + " s");
@@ -94,7 +94,7 @@ public record BackupUnits(LocalHost host) {
             host.reply().output("the backups have not succeeded since their restart; see: muster status");
         }
         if (!units.stream().allMatch(Unit::isRegular) && host.await(FOLLOW_SECONDS, () -> isUp(""))) {
-            var unused = host.await(FOLLOW_NOTICE_SECONDS, () -> false);
+            var _ = host.await(FOLLOW_NOTICE_SECONDS, () -> false);
         }
     }
 

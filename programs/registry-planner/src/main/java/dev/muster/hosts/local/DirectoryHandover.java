@@ -36,8 +36,7 @@ record DirectoryHandover(LocalHost host) {
         host.command("chown", "-R", "-h", "-P", "--from=" + Ownership.SERVICES, owner, inside)
                 .runSilently();
         // A process of the former owner may have a directory open, and can add files until the modes have changed, too.
-        var unused =
-                host.accounts().as(user, "chmod", "-R", "-f", "go=", inside).succeeds();
+        var _ = host.accounts().as(user, "chmod", "-R", "-f", "go=", inside).succeeds();
         content(inside, "-user root ( -type d -o -type f -links 1 ) -execdir chown -h " + owner + " {} +")
                 .with(Map.of("PATH", "/usr/bin:/bin"))
                 .runSilently();

@@ -77,7 +77,7 @@ public final class HeldResources implements AutoCloseable {
                 line.isPresent();
                 line = BoundedLineReader.next(holder.getInputStream())) {
             if (line.get().equals(LOCKED)) {
-                var unused = Command.background(
+                var _ = Command.background(
                         () -> BoundedLineReader.read(holder.getInputStream(), message -> lastMessage = message));
                 return;
             }

@@ -122,7 +122,7 @@ public record HostSurvey(LocalHost host) {
         // Waits for a node that has just started with an empty data directory: it has not yet written the marker which
         // shows that it waits for a restore.
         if (host.system().hasOwnUsers() && settings.value("bootstrap").equals("off")) {
-            var unused = host.await(
+            var _ = host.await(
                     JUDGEMENT_SECONDS,
                     () -> host.nodeData().isJudged()
                             || host.nodeProcess().find().isEmpty());

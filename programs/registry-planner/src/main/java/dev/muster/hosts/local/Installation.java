@@ -146,7 +146,7 @@ public record Installation(LocalHost host) {
             }
             warnOfForeignReleases();
         }
-        OwnedFiles.ensureDirectory(host.path(HostFile.MANIFESTS));
+        Files.createDirectories(host.path(HostFile.MANIFESTS));
         // Skips the check for the package of another release, which may lack the command for it.
         if (!isPackaged() || usedRelease().equals(host.release())) {
             checkStart();
@@ -173,7 +173,7 @@ public record Installation(LocalHost host) {
     private void unpack(InputStream archive) throws IOException {
         Path work = home().resolveSibling("." + host.release() + ".new");
         deleteForeignTree(work);
-        OwnedFiles.ensureDirectory(host.system().path("opt"));
+        Files.createDirectories(host.system().path("opt"));
         Path fresh = OwnedFiles.createPrivateDirectory(work).resolve("new");
         try {
             host.files().unpack(archive, fresh);

@@ -151,7 +151,7 @@ public record KeeperControl(LocalHost host) {
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         CompletableFuture<String> answer = new CompletableFuture<>();
-        var unused = Command.background(() -> {
+        var _ = Command.background(() -> {
             BoundedLineReader.read(holder.getInputStream(), answer::complete);
             answer.complete("");
         });
@@ -237,7 +237,7 @@ public record KeeperControl(LocalHost host) {
     /** Waits until the registry lists the keeper. */
     public void awaitListing(long seconds) throws IOException {
         if (!host.await(seconds, this::isListed)) {
-            var unused = host.muster().command("keeper", "ps").exitCode(host.reply()::error);
+            var _ = host.muster().command("keeper", "ps").exitCode(host.reply()::error);
             throw new RequestFailure("the registry does not list the keeper " + name() + " after " + seconds + " s");
         }
     }

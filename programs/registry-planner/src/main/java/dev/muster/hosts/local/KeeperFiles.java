@@ -148,11 +148,7 @@ record KeeperFiles(LocalHost host) {
 
     private void putDropIn(String name, String text) throws IOException {
         host.files()
-                .put(
-                        OwnedFiles.ensureDirectory(OwnedFiles.sibling(unit(), ".d"))
-                                .resolve(name),
-                        OwnedFiles.PUBLIC,
-                        text);
+                .put(Files.createDirectories(OwnedFiles.sibling(unit(), ".d")).resolve(name), OwnedFiles.PUBLIC, text);
     }
 
     /**

@@ -103,7 +103,7 @@ public record NodeControl(LocalHost host) {
         Optional<Long> pid = host.nodeProcess().find();
         if (pid.isPresent() && host.nodeProcess().hasOurSettings(pid.get())) {
             ProcessHandle.of(pid.get()).ifPresent(ProcessHandle::destroy);
-            var unused = host.await(END_SECONDS, () -> host.nodeProcess().find().isEmpty());
+            var _ = host.await(END_SECONDS, () -> host.nodeProcess().find().isEmpty());
         }
         Optional<Long> left = host.nodeProcess().find();
         if (left.isPresent()) {
@@ -141,7 +141,7 @@ public record NodeControl(LocalHost host) {
 
     /** Prints the units of the keeper, and the end of the node's log. */
     public void explain() throws IOException {
-        var unused = host.muster().command("keeper", "ps").exitCode(host.reply()::output);
+        var _ = host.muster().command("keeper", "ps").exitCode(host.reply()::output);
         Path log = host.path(HostFile.KEEPER_DATA)
                 .resolve("logs/" + host.nodeFiles().manifest().unit() + ".log");
         // Reads the log as the owner of the directory, because that user may have replaced it with a link to any file.

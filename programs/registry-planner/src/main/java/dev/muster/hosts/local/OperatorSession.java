@@ -26,7 +26,7 @@ final class OperatorSession implements AutoCloseable {
         this.directory = TemporaryDirectories.create(host);
         try {
             for (Map.Entry<String, String> file : operator.byName().entrySet()) {
-                var unused = write(file.getKey(), file.getValue());
+                var _ = write(file.getKey(), file.getValue());
             }
         } catch (IOException e) {
             close();

@@ -98,19 +98,10 @@ record OwnedFiles(LocalHost host) {
     /** Creates a directory unless it exists, and gives it this owner and mode in any case. */
     void createDirectory(Path directory, Ownership ownership) throws IOException {
         if (!Files.isDirectory(directory)) {
-            ensureDirectory(Objects.requireNonNull(directory.getParent()));
+            Files.createDirectories(Objects.requireNonNull(directory.getParent()));
             createPrivateDirectory(directory);
         }
         apply(directory, ownership);
-    }
-
-    /** Creates a directory with its parents. Unlike {@link Files#createDirectories} before JDK 17.0.14, it accepts a link to one. */
-    static Path ensureDirectory(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            ensureDirectory(Objects.requireNonNull(directory.getParent()));
-            Files.createDirectory(directory);
-        }
-        return directory;
     }
 
     static Path createPrivateDirectory(Path directory) throws IOException {

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /** The programs that a host needs, each with its package on Debian and on Red Hat. */
 public enum Prerequisite {
-    JAVA("default-jre-headless", "java-21-openjdk-headless"),
+    JAVA("openjdk-25-jre-headless", "java-25-openjdk-headless"),
     CHMOD("coreutils", "coreutils"),
     CHOWN("coreutils", "coreutils"),
     FIND("findutils", "findutils"),

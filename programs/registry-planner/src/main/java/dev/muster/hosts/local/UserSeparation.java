@@ -166,7 +166,7 @@ public record UserSeparation(LocalHost host) {
                 && !host.command("usermod", "--home", home, Ownership.SERVICES).succeeds()) {
             String editor =
                     "sed -i '/^%s:/s|:%s:|:%s:|'".formatted(Ownership.SERVICES, host.path(HostFile.NODE_DATA), home);
-            var unused = host.command("vipw", "--quiet")
+            var _ = host.command("vipw", "--quiet")
                     .with(Map.of("VISUAL", editor))
                     .succeeds();
         }
@@ -230,8 +230,7 @@ public record UserSeparation(LocalHost host) {
         }
         Optional<Long> pid = host.nodeProcess().find();
         if (pid.isPresent()) {
-            var unused =
-                    host.accounts().terminateAs(Ownership.SERVICES, pid.get()).succeeds();
+            var _ = host.accounts().terminateAs(Ownership.SERVICES, pid.get()).succeeds();
             host.require(
                     END_SECONDS,
                     () -> host.nodeProcess().find().isEmpty(),

@@ -82,7 +82,7 @@ public final class HostSession {
         ScheduledExecutorService heartbeats =
                 Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("heartbeat"));
         long interval = Frame.HEARTBEAT_INTERVAL.toMillis();
-        var unused = heartbeats.scheduleWithFixedDelay(
+        var _ = heartbeats.scheduleWithFixedDelay(
                 () -> send(Frame.of(Frame.Type.HEARTBEAT)), interval, interval, TimeUnit.MILLISECONDS);
         try {
             while (true) {
@@ -136,7 +136,7 @@ public final class HostSession {
         } finally {
             synchronized (held) {
                 abortable = Optional.empty();
-                var unused = Thread.interrupted();
+                var _ = Thread.interrupted();
             }
         }
     }

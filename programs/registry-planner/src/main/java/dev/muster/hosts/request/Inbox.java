@@ -40,7 +40,7 @@ final class Inbox {
 
     /** Begins to read. The connection also counts as ended after this time without a frame. */
     Inbox(InputStream in, Duration silenceLimit) {
-        var unused = ended.thenRun(() -> frames.add(Optional.empty()));
+        var _ = ended.thenRun(() -> frames.add(Optional.empty()));
         ThreadFactory threads = DaemonThreads.named("inbox");
         threads.newThread(() -> read(new DataInputStream(in), silenceLimit)).start();
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(threads);

@@ -90,7 +90,7 @@ final class Connection {
         this.silence = new SilenceTimer(
                 silenceLimit, () -> abort("its program has sent nothing for " + silenceLimit.toSeconds() + " s"));
         write(() -> program.writeScript(out, marker));
-        var unused = ready.thenRun(() -> {
+        var _ = ready.thenRun(() -> {
             long interval = Frame.HEARTBEAT_INTERVAL.toMillis();
             var unusedBeats = writer.scheduleWithFixedDelay(
                     () -> attempt(() -> Frame.of(Frame.Type.HEARTBEAT).writeTo(out)),
@@ -124,7 +124,7 @@ final class Connection {
 
     /** Ends the connection if something has not happened in time. */
     void abortUnless(CompletableFuture<?> event, Duration limit) {
-        var unused = event.thenApply(result -> true)
+        var _ = event.thenApply(result -> true)
                 .completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS)
                 .thenAccept(hasHappened -> {
                     if (!hasHappened) {

@@ -100,7 +100,7 @@ public final class Ssh implements AutoCloseable {
         handshakes.acquireUninterruptibly();
         try {
             Connection connection = new Connection(builder.start(), program, silenceLimit, request, input, answer);
-            var unused = connection.loggedIn().thenRun(handshakes::release);
+            var _ = connection.loggedIn().thenRun(handshakes::release);
             connections.put(host, connection);
             return connection;
         } catch (IOException e) {

@@ -167,8 +167,8 @@ final class SshTest {
         assertThat(answer.code()).isEqualTo(Answer.UNFIT);
         assertThat(answer.errorText())
                 .contains(
-                        "apt install default-jre-headless tar passwd",
-                        "dnf install java-21-openjdk-headless tar shadow-utils");
+                        "apt install openjdk-25-jre-headless tar passwd",
+                        "dnf install java-25-openjdk-headless tar shadow-utils");
     }
 
     @Test

@@ -74,8 +74,7 @@ public final class BackupRegistration implements AutoCloseable {
             publishedRevision = revision;
             nextUpdate = context.deadline(UPDATE_INTERVAL);
             metadata.put(BackupNames.REVISION, Long.toUnsignedString(revision));
-            var unused =
-                    registration.updateAsync(InstanceUpdate.none().status(now).metadata(metadata));
+            var _ = registration.updateAsync(InstanceUpdate.none().status(now).metadata(metadata));
         }
     }
 

@@ -191,7 +191,7 @@ final class BackupRound {
             changes.poll();
             if (changes.isChangeDue(newest, Instant.now()) || hasOtherEpoch()) {
                 isUnfinished = true;
-                var unused = saveIfDue(Optional.of(inUse));
+                var _ = saveIfDue(Optional.of(inUse));
             }
             newest.ifPresent(progress);
         });

@@ -91,7 +91,7 @@ final class RegularBackupRegistration implements AutoCloseable {
             // Register again: the client does not retry, but an operator may have granted the permission since.
             registration = announce(registration.instance().metadata(metadata).status(status));
         } else {
-            var unused = registration.updateAsync(
+            var _ = registration.updateAsync(
                     InstanceUpdate.none().status(status).metadata(metadata));
         }
     }
@@ -104,7 +104,7 @@ final class RegularBackupRegistration implements AutoCloseable {
 
     private Registration announce(ServiceInstance instance) {
         Registration announced = client.announce(instance);
-        var unused = announced.onState(state -> {
+        var _ = announced.onState(state -> {
             if (state == Registration.State.FENCED) {
                 replaced.complete(null);
             } else if (state == Registration.State.REGISTERED) {

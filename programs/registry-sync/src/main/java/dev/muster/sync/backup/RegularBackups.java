@@ -215,7 +215,7 @@ public final class RegularBackups {
     private void endRound() {
         worker.shutdownNow();
         try {
-            var unused = worker.awaitTermination(CLEAN_UP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = worker.awaitTermination(CLEAN_UP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -60,7 +60,7 @@ final class GroupMembership {
             // Somebody has removed this checker's instance. An update makes the client notice that and register it
             // again.
             nextRepair = now + GRACE_MILLIS;
-            var unused = registration.updateAsync(InstanceUpdate.none().status(InstanceStatus.UP));
+            var _ = registration.updateAsync(InstanceUpdate.none().status(InstanceStatus.UP));
         }
         Group before = group;
         group = Group.of(list.map(ServiceSnapshot::serving).orElse(List.of()));

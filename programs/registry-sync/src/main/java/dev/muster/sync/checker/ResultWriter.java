@@ -48,7 +48,7 @@ final class ResultWriter {
             return;
         }
         unanswered++;
-        var unused = client.writeAsync(change)
+        var _ = client.writeAsync(change)
                 .whenComplete((written, failure) -> loop.execute(() -> {
                     unanswered--;
                     receiver.accept(

@@ -49,7 +49,7 @@ public final class RunningChecker implements AutoCloseable {
                         () -> CompletableFuture.supplyAsync(
                                 () -> client.services().toList(), loop.blocking()),
                         loop::log));
-        var unused = loop.repeat(checker::tick, ProbeQueue.TICK_MILLIS);
+        var _ = loop.repeat(checker::tick, ProbeQueue.TICK_MILLIS);
     }
 
     /** Returns a future that fails when the checker cannot go on. It never succeeds. */

@@ -81,6 +81,6 @@ public final class DaemonLoop implements AutoCloseable {
     public void close() {
         blocking.shutdownNow();
         logger.shutdown();
-        var unused = Uninterruptibles.awaitTerminationUninterruptibly(logger, Duration.ofSeconds(1));
+        var _ = Uninterruptibles.awaitTerminationUninterruptibly(logger, Duration.ofSeconds(1));
     }
 }

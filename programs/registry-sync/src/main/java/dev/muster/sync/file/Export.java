@@ -59,7 +59,7 @@ public final class Export {
     public Export(Stream<ServiceInstance> instances, Consumer<String> warnings) {
         instances.forEachOrdered(instance -> {
             String owner = Owner.of(instance).flatMap(Owner::nameInFiles).orElse(NO_OWNER);
-            byOwner.computeIfAbsent(owner, unused -> new ArrayList<>()).add(new PackedInstance(instance));
+            byOwner.computeIfAbsent(owner, _ -> new ArrayList<>()).add(new PackedInstance(instance));
             refusal(instance, Owner.ofFile(owner)).ifPresent(warnings);
             String values = item(instance, warnings).toString();
             hasInvisible |= values.codePoints().anyMatch(each -> Character.getType(each) == Character.FORMAT);

@@ -214,7 +214,7 @@ public final class ServiceFollower {
 
     private Followed open(ServiceName name) {
         Followed service = new Followed(client.view(name.namespace(), name.service()));
-        var unused = service.view.onChange(list -> {
+        var _ = service.view.onChange(list -> {
             if (!service.isChanged.getAndSet(true)) {
                 changed.add(service);
             }

@@ -91,7 +91,7 @@ public final class ApiServer implements KubernetesApi, AutoCloseable {
     public CompletableFuture<Boolean> probe(String namespace) {
         return start(call -> {
             AtomicBoolean hasSlice = new AtomicBoolean();
-            var unused = ApiResponseParser.page(call.get(namespace, "limit=1"), slice -> hasSlice.set(true));
+            var _ = ApiResponseParser.page(call.get(namespace, "limit=1"), slice -> hasSlice.set(true));
             return hasSlice.get();
         });
     }
@@ -118,7 +118,7 @@ public final class ApiServer implements KubernetesApi, AutoCloseable {
                 result.completeExceptionally(e);
             }
         });
-        var unused = result.whenComplete((value, failure) -> {
+        var _ = result.whenComplete((value, failure) -> {
             running.remove(call);
             // In JDK 17, ending a blocked read takes both closing the body and an interrupt, in this order.
             call.end();

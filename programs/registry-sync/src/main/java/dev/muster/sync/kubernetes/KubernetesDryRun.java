@@ -105,7 +105,7 @@ public final class KubernetesDryRun {
         CompletableFuture<Boolean> accepted = new CompletableFuture<>();
         CompletableFuture<String> watch = api.watch(namespace, version, () -> accepted.complete(true), slice -> {});
         try {
-            var unused = finish(CompletableFuture.anyOf(accepted, watch), timeout);
+            var _ = finish(CompletableFuture.anyOf(accepted, watch), timeout);
         } finally {
             watch.cancel(false);
         }

@@ -79,7 +79,7 @@ public final class RunningMirror implements AutoCloseable {
         ticks.cancel(false);
         thread.execute(mirror::resign);
         thread.shutdown();
-        var unused = Uninterruptibles.awaitTerminationUninterruptibly(thread, RESIGN_TIMEOUT);
+        var _ = Uninterruptibles.awaitTerminationUninterruptibly(thread, RESIGN_TIMEOUT);
         loop.close();
     }
 }

@@ -44,8 +44,7 @@ public final class SocketTransport implements Transport, AutoCloseable {
 
     @Override
     public void resolve(String name, Consumer<List<InetAddress>> receiver) {
-        var unused =
-                CompletableFuture.supplyAsync(() -> addresses(name), resolver).thenAcceptAsync(receiver, thread());
+        var _ = CompletableFuture.supplyAsync(() -> addresses(name), resolver).thenAcceptAsync(receiver, thread());
     }
 
     private static List<InetAddress> addresses(String name) {

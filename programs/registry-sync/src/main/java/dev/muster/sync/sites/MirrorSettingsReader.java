@@ -170,7 +170,7 @@ public final class MirrorSettingsReader {
         List<String> endpoints = requiredList(item, "endpoints", "[alpha:7440, beta:7440, gamma:7440]");
         for (String endpoint : endpoints) {
             try {
-                var unused = HostPort.parse(endpoint);
+                var _ = HostPort.parse(endpoint);
             } catch (IllegalArgumentException e) {
                 item.addProblem("endpoints", endpoint + " (expected: " + e.getMessage() + ")");
             }

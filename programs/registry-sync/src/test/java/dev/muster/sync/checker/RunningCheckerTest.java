@@ -118,7 +118,7 @@ final class RunningCheckerTest {
         assertThat(client.explain(LookupQuery.of("db")).toString())
                 .containsPattern("refused, seen by (alpha and beta|beta and alpha)");
 
-        var unused = startTarget(protocol, port, certificate);
+        var _ = startTarget(protocol, port, certificate);
         await().until(this::listed, List.of("one UP")::equals);
     }
 

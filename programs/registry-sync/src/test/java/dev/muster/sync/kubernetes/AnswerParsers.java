@@ -40,7 +40,7 @@ public final class AnswerParsers {
     }
 
     private static void map(Slice slice) {
-        var unused = ServicePods.of(
+        var _ = ServicePods.of(
                 new ServiceName("shop", "orders"), List.of(slice, slice), KubernetesSettings.Family.IPV4);
     }
 }

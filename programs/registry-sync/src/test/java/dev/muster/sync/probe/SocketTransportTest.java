@@ -147,7 +147,7 @@ final class SocketTransportTest {
             CompletableFuture<String> outcome = start("http", "db.test", target.port(), Map.of("http", "a"));
             sent.await();
             if (expected.equals("timeout")) {
-                var unused = transport.thread().schedule(expiry, 50, TimeUnit.MILLISECONDS);
+                var _ = transport.thread().schedule(expiry, 50, TimeUnit.MILLISECONDS);
             }
 
             assertThat(outcome.get()).isEqualTo(expected);

@@ -284,7 +284,7 @@ final class ReconciliationTest {
                         .setProtocol("tcp")
                         .setHost("db")
                         .setPort(1);
-                var unused = RegistryGrpc.newBlockingStub(channel).register(request.build());
+                var _ = RegistryGrpc.newBlockingStub(channel).register(request.build());
             }
         } finally {
             channel.shutdownNow();

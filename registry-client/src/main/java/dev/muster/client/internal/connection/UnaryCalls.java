@@ -45,7 +45,9 @@ public final class UnaryCalls {
     /** This field and those below are confined to the event loop. */
     private final Set<UnaryCall<?, ?>> activeCalls = new LinkedHashSet<>();
 
+    @SuppressWarnings("UndefinedEquals") // Justification: a CompletableFuture equals only itself.
     private final Set<CompletableFuture<?>> hedgedCalls = new LinkedHashSet<>();
+
     private CompletableFuture<?> probe = CompletableFuture.completedFuture(null);
     private CompletableFuture<?> reconnection = CompletableFuture.completedFuture(null);
     private boolean isOverdueCheckScheduled;

@@ -54,6 +54,7 @@ public final class PendingWrite {
         return filler;
     }
 
+    @SuppressWarnings("ReferenceEquality") // Justification: the filler is a marker object.
     boolean isFiller() {
         return requestFactory == FILLER;
     }

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Removes a leadership transfer that has ended from Ratis, which refuses all writes while one is pending. Thread-safe.
  *
- * <p>Ratis 3.3.0 removes the request only at its timeout or after an election, and starts no timer if the transfer fails at once: if the
+ * <p>Ratis 3.3.1 removes the request only at its timeout or after an election, and starts no timer if the transfer fails at once: if the
  * connection is refused before Ratis looks at the result, if the member has no log appender, or if no thread can be started. Only the first
  * of these can be prevented from outside, so this class uses reflection.
  */

@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes each vote of this node durable before the node sends it. Ratis 3.3.0 renames its vote file without an fsync of
+ * Makes each vote of this node durable before the node sends it. Ratis 3.3.1 renames its vote file without an fsync of
  * the folder: a node could forget a counted vote after a power failure. The file also has no checksum: a flipped bit
  * could change the vote. This class fsyncs the folder and writes a checksummed copy of the vote, which the next start
  * compares.

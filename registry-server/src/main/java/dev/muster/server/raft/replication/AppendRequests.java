@@ -14,7 +14,7 @@ public final class AppendRequests {
      * Lowers the commit index to the last entry that the request compares with the log of the follower. Beyond that entry, the
      * follower may have entries of another leader, which it must not commit.
      *
-     * <p>Ratis 3.3.0 counts a missing previous entry as index 0 instead of -1, so it allows one entry too many. Leader and follower
+     * <p>Ratis 3.3.1 counts a missing previous entry as index 0 instead of -1, so it allows one entry too many. Leader and follower
      * both apply this correction, because the other node may run an earlier release.
      */
     public static AppendEntriesRequestProto limitCommitIndex(AppendEntriesRequestProto request) {

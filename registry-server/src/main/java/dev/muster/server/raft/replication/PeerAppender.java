@@ -439,7 +439,7 @@ public final class PeerAppender extends LogAppenderBase {
 
     /**
      * Checks a joining follower that does not answer, so that the membership change times out and another one can
-     * start. Ratis 3.3.0 checks joining followers only after their replies and while it has no other events.
+     * start. Ratis 3.3.1 checks joining followers only after their replies and while it has no other events.
      */
     private void checkJoiningFollower() {
         if (getServer().getRaftConf().getPeer(getFollowerId(), RaftPeerRole.FOLLOWER) == null) {
@@ -535,7 +535,7 @@ public final class PeerAppender extends LogAppenderBase {
                             .setNextIndex(getNextIndexForInconsistency(
                                     request.getEntries(0).getIndex(), reply.getNextIndex()));
                 } else if (!installing) {
-                    // A follower with a shorter log than expected has lost its disk. Ratis 3.3.0 keeps the match index,
+                    // A follower with a shorter log than expected has lost its disk. Ratis 3.3.1 keeps the match index,
                     // so that an idle leader never sends the missing entries (RATIS-2523).
                     getFollower().setNextIndex(reply.getNextIndex());
                     notifyLogAppender();

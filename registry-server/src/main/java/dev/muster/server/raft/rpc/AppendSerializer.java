@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Runs at most one write of log entries or of a snapshot at a time. Thread-safe.
  *
  * <p>A leader usually sends the next write after the reply to the previous one. It sends one earlier only if the
- * connection broke or the leader changed, while the disk is still busy. In this situation Ratis 3.3.0 has no record of
+ * connection broke or the leader changed, while the disk is still busy. In this situation Ratis 3.3.1 has no record of
  * what is durable: it compares new entries with entries that it has not written yet, and its flush index with entries
  * that it is about to truncate. It also closes itself when it writes an entry after the installation of a snapshot that
  * covers the entry.

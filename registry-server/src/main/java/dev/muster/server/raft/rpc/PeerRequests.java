@@ -33,13 +33,13 @@ import org.apache.ratis.util.ProtoUtils;
  *
  * <ul>
  * <li>Requests for another peer id are refused. A node with an emptied disk listens at the same address as before, and
- * the leader continues to send to its old peer id. Ratis 3.3.0 would accept such a request: the new disk would confirm
+ * the leader continues to send to its old peer id. Ratis 3.3.1 would accept such a request: the new disk would confirm
  * entries in the name of the old one, and two appenders of the leader would install a snapshot into the same files at
  * the same time.
- * <li>Entries are confirmed only when they are durable. Ratis 3.3.0 confirms repeated entries at once, although a slow
+ * <li>Entries are confirmed only when they are durable. Ratis 3.3.1 confirms repeated entries at once, although a slow
  * disk may still be writing them after the connection broke.
  * <li>Entries and snapshots are written one after the other, see {@link AppendSerializer}.
- * <li>A new member votes as soon as it has received the entry that admits it. In Ratis 3.3.0 it starts only when the
+ * <li>A new member votes as soon as it has received the entry that admits it. In Ratis 3.3.1 it starts only when the
  * leader counts it as a member. If the leader fails at that moment, the new member becomes a candidate, finds that it
  * is not a member and closes.
  * <li>No reply is sent before the {@link VoteStore} has stored the vote or the term that it confirms.

@@ -77,7 +77,7 @@ public final class RatisProperties {
         RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, false);
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, false);
         RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);
-        // With composed appends, a follower of Ratis 3.3.0 accepts no further entries after one append has failed.
+        // With composed appends, a follower of Ratis 3.3.1 accepts no further entries after one append has failed.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
         RaftServerConfigKeys.Log.setCorruptionPolicy(properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
         // The sessions in the registry state guarantee exactly-once execution. The cache of Ratis only has to outlive a

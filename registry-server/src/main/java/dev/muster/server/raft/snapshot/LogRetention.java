@@ -50,7 +50,8 @@ public final class LogRetention {
         try (var files = Files.list(logFolder)) {
             files.filter(file -> SegmentPreflight.endOfClosedSegment(file) >= 0).forEach(segments::add);
         }
-        segments.sort(Comparator.comparing(SegmentPreflight::endOfClosedSegment).reversed());
+        segments.sort(
+                Comparator.comparingLong(SegmentPreflight::endOfClosedSegment).reversed());
         return segments;
     }
 }

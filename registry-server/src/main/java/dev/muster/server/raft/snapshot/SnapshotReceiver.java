@@ -11,7 +11,7 @@ import org.apache.ratis.server.RaftServer;
  * Passes the chunks of a snapshot from the leader to Ratis, which writes them. With the last chunk, Ratis replaces the
  * older snapshots. Thread-safe.
  *
- * <p>Works around three faults of Ratis 3.3.0. It keeps the chunks of an interrupted transfer. It deletes the older
+ * <p>Works around three faults of Ratis 3.3.1. It keeps the chunks of an interrupted transfer. It deletes the older
  * snapshots before the new one is durable. And it continues when it cannot move the new snapshot into place: every
  * later snapshot would fail, each after a complete transfer.
  */

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * <p>This node writes snapshots itself, and installs snapshots of the leader, which replace the whole folder. Between
  * {@link #beginInstall} and {@link #endInstall} no written snapshot is published, so that neither overwrites the other.
  *
- * <p>To install a snapshot, Ratis 3.3.0 renames the old folder, moves the new one into place and deletes the old one.
+ * <p>To install a snapshot, Ratis 3.3.1 renames the old folder, moves the new one into place and deletes the old one.
  * If the node is killed in between, the renamed folder remains, and its snapshots are still used.
  */
 public final class SnapshotStore implements StateMachineStorage {

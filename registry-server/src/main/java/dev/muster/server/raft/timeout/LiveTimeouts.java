@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes the current {@link ElectionTimeouts} to Ratis. Ratis 3.3.0 copies the configured timeouts when a group starts.
+ * Passes the current {@link ElectionTimeouts} to Ratis. Ratis 3.3.1 copies the configured timeouts when a group starts.
  * This class takes the place of the copy in the running group; to restart the group with other timeouts would make an
  * overloaded node read its log again.
  *

@@ -9,7 +9,7 @@ import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.util.function.CheckedConsumer;
 
 /**
- * Hides pauses of the process from Ratis if they are shorter than the current election timeout. Ratis 3.3.0 ends the
+ * Hides pauses of the process from Ratis if they are shorter than the current election timeout. Ratis 3.3.1 ends the
  * leadership after each pause that is long compared with the configured timeout. With longer timeouts the followers still
  * wait for this leader, so the cluster would have none for many seconds. Thread-safe.
  */

@@ -150,6 +150,7 @@ public final class PeerLink implements Closeable {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // Justification: sockets have only an identity.
     private synchronized Connection connected(Socket made, Connection begun) throws IOException {
         if (socket != made) {
             begun.close();

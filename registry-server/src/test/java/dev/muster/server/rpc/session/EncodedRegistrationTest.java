@@ -15,6 +15,7 @@ import dev.muster.v1.Instance;
 import dev.muster.v1.InstanceKey;
 import dev.muster.v1.RegisterRequest;
 import dev.muster.v1.Request;
+import dev.muster.v1.Status;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -60,7 +61,7 @@ final class EncodedRegistrationTest {
                 .addEndpoints(endpoint("http", 80))
                 .setWeight(100)
                 .setVersion("1.4.2")
-                .setStatusValue(2)
+                .setStatus(Status.STATUS_UP)
                 .putMetadata("region", "eu");
         RegisterRequest.Builder register =
                 RegisterRequest.newBuilder().setInstance(instance).setLease(7).setSupersedes(300);
@@ -123,7 +124,8 @@ final class EncodedRegistrationTest {
 
     private static String text(Random random) {
         // Mostly the ordinary ones, which come first.
-        return TEXTS[Math.min(random.nextInt(TEXTS.length), random.nextInt(TEXTS.length))];
+        int first = random.nextInt(TEXTS.length);
+        return TEXTS[Math.min(first, random.nextInt(TEXTS.length))];
     }
 
     private static byte[] damaged(byte[] bytes, Random random) {

@@ -70,7 +70,7 @@ public final class PeriodicProbe {
         pending = true;
         next = now.plus(interval(now));
         int requestRound = round;
-        var unused = request.get()
+        var _ = request.get()
                 .thenAcceptAsync(
                         outcome -> {
                             if (requestRound == round) {

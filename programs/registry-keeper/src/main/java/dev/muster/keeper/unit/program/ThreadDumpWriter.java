@@ -90,7 +90,7 @@ final class ThreadDumpWriter {
     }
 
     private static void sleep() {
-        var unused = new CompletableFuture<Void>()
+        var _ = new CompletableFuture<Void>()
                 .completeOnTimeout(null, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
     }

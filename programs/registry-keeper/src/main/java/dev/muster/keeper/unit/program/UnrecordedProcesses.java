@@ -156,7 +156,7 @@ public final class UnrecordedProcesses {
         Map.copyOf(notes).forEach((id, file) -> {
             if (!context.processes().isAlive(id)) {
                 notes.remove(id);
-                var unused = file.toFile().delete();
+                var _ = file.toFile().delete();
             }
         });
     }

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.muster.testing.Programs;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The libraries and their dependencies run inside a service on Java 17, although the build and the programs need a later JDK. */
+final class OldestJvmTest {
+    private static final String SERVICE = """
+            import dev.muster.client.ServiceInstance;
+            import dev.muster.junit.MusterExtension;
+
+            class Service {
+                public static void main(String[] arguments) {
+                    MusterExtension muster = new MusterExtension();
+                    muster.client().register(ServiceInstance.of("orders", "orders-1").endpoint("grpc", "10.0.0.6", 8080));
+                    String address = muster.await("orders", 1).get(0).endpoint("grpc").address();
+                    System.out.println("Java " + Runtime.version().feature() + " found " + address);
+                    muster.afterEach(null);
+                }
+            }
+            """;
+
+    @Test
+    @Tag("integration")
+    void aServiceRegistersAtAnEmbeddedNode(@TempDir Path directory) throws Exception {
+        Path source = Files.writeString(directory.resolve("Service.java"), SERVICE);
+        Path output = directory.resolve("output");
+        Process service = new ProcessBuilder(
+                        Programs.jdk(17).resolve("bin/java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-Djava.io.tmpdir=" + directory,
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        source.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            assertThat(service.waitFor(2, TimeUnit.MINUTES)).as("has ended").isTrue();
+            assertThat(Files.readString(output)).contains("Java 17 found 10.0.0.6:8080");
+            assertThat(service.exitValue()).isZero();
+        } finally {
+            service.destroyForcibly();
+        }
+    }
+}
