@@ -32,7 +32,6 @@ final class StepExecutor {
      */
     private static final Duration READMISSION_TIMEOUT = Duration.ofSeconds(5);
 
-    private final StepTable table = new StepTable();
     private final StepContext context;
     private final Terminal terminal;
     private final HostCaller hosts;
@@ -46,7 +45,6 @@ final class StepExecutor {
 
     StepExecutor(StepContext context, InstallationSteps installation, ReleaseSteps releases) {
         this.context = context;
-
         this.terminal = context.terminal();
         this.hosts = context.hosts();
         this.cluster = context.cluster();
@@ -56,15 +54,6 @@ final class StepExecutor {
         this.nodes = new NodeSteps(context);
         this.access = new AccessSteps(context);
         this.releases = releases;
-        addDeclarations();
-        addMessages();
-        addQuestions();
-        addInstallationSteps();
-        addCertificateSteps();
-        addNodeSteps();
-        addKeeperSteps();
-        addAccessSteps();
-        addReleaseSteps();
     }
 
     /**
@@ -73,146 +62,139 @@ final class StepExecutor {
      * @throws CommandFailure if the command cannot continue
      */
     void execute(HostStep step) throws IOException, InterruptedException {
-        table.execute(step);
+        List<String> on = step.hosts();
+        switch (step.action()) {
+            case Declaration action -> declare(action, on);
+            case Message action -> tell(action);
+            case Question action -> ask(action, on);
+            case InstallationStep action -> changeInstallation(action, on);
+            case CertificateStep action -> changeCertificates(action, on);
+            case NodeStep action -> changeNodes(action, on);
+            case KeeperStep action -> changeKeepers(action, on);
+            case AccessStep action -> changeAccess(action, on);
+            case ReleaseStep action -> changeReleases(action, on);
+        }
     }
 
-    /** Returns the types of steps that this class cannot execute. There must be none. */
-    List<Class<?>> missing() {
-        return table.missing();
+    private void declare(Declaration action, List<String> on) {
+        switch (action) {
+            case Declaration.Seat step ->
+                cluster.seat(on.getFirst(), new PlannedCluster.Seat(step.node(), step.endpoint()));
+            case Declaration.Peers step -> cluster.setPeers(step.members());
+            case Declaration.Credential step -> cluster.setCredential(step.name());
+            case Declaration.Settings step -> cluster.setSettings(step.lines());
+            case Declaration.ManifestKeys step -> cluster.setManifestKeys(step.lines());
+            case Declaration.Identity step ->
+                cluster.identify(on.getFirst(), new PlannedCluster.Identity(step.certificates()));
+            case Declaration.Service step -> releases.setService(step.name(), step.user());
+            case Declaration.Manifest step -> releases.setManifest(step.text());
+        }
     }
 
-    private void addDeclarations() {
-        table.on(
-                Declaration.Seat.class,
-                (step, on) -> cluster.seat(on.get(0), new PlannedCluster.Seat(step.node(), step.endpoint())));
-        table.on(Declaration.Peers.class, (step, on) -> cluster.setPeers(step.members()));
-        table.on(Declaration.Credential.class, (step, on) -> cluster.setCredential(step.name()));
-        table.on(Declaration.Settings.class, (step, on) -> cluster.setSettings(step.lines()));
-        table.on(Declaration.ManifestKeys.class, (step, on) -> cluster.setManifestKeys(step.lines()));
-        table.on(
-                Declaration.Identity.class,
-                (step, on) -> cluster.identify(on.get(0), new PlannedCluster.Identity(step.certificates())));
-        table.on(Declaration.Service.class, (step, on) -> releases.setService(step.name(), step.user()));
-        table.on(Declaration.Manifest.class, (step, on) -> releases.setManifest(step.text()));
+    private void tell(Message action) {
+        switch (action) {
+            case Message.Say step -> terminal.say(step.text());
+            case Message.Print step -> terminal.print(step.line());
+            case Message.Outcome step -> terminal.record(step);
+            case Message.Fail step -> throw new CommandFailure(step.code(), step.text());
+        }
     }
 
-    private void addMessages() {
-        table.on(Message.Say.class, (step, on) -> terminal.say(step.text()));
-        table.on(Message.Print.class, (step, on) -> terminal.print(step.line()));
-        table.on(Message.Outcome.class, (step, on) -> terminal.record(step));
-        table.on(Message.Fail.class, (step, on) -> {
-            throw new CommandFailure(step.code(), step.text());
-        });
+    private void ask(Question action, List<String> on) throws IOException, InterruptedException {
+        switch (action) {
+            case Question.AskServing step ->
+                context.ask(AnswerTopic.SERVING, on, new HostQuery.ListServing(step.endpoints()));
+            case Question.AskOrder _ -> nodes.askOrder(on);
+            case Question.AskLost _ -> context.survey(AnswerTopic.LOST, on, List.of());
+            case Question.AskServices _ -> context.survey(AnswerTopic.SERVICES, on, List.of());
+            case Question.AskUnits _ -> context.ask(AnswerTopic.UNITS, on, new HostQuery.CheckUnits());
+            case Question.AskAccess _ -> access.askAfterRestore(on);
+            case Question.AskReleases step ->
+                releases.survey(AnswerTopic.RELEASES, on, step.release(), step.checksum());
+            case Question.AskResult _ -> releases.survey(AnswerTopic.RESULT, on, "", "");
+            case Question.AskCheck step -> releases.checkRollback(on, step.release());
+            case Question.AskDeploy step -> releases.deploy(on.getFirst(), step.release(), step.former());
+            case Question.AskRollback step -> releases.rollBack(on.getFirst(), step.release(), step.former());
+            case Question.AskVerify step -> releases.verify(on.getFirst(), step.release());
+            case Question.AskRestart _ -> releases.restart(on.getFirst());
+            case Question.AskRemove step -> releases.remove(on.getFirst(), step.deletesData());
+            case Question.AskDismiss step -> releases.dismiss(on.getFirst(), step.endpoints(), step.keepers());
+            case Question.AskReturn step -> releases.takeBack(on.getFirst(), step.former());
+        }
     }
 
-    private void addQuestions() {
-        table.on(
-                Question.AskServing.class,
-                (step, on) -> context.ask(AnswerTopic.SERVING, on, new HostQuery.ListServing(step.endpoints())));
-        table.on(Question.AskOrder.class, (step, on) -> nodes.askOrder(on));
-        table.on(Question.AskLost.class, (step, on) -> context.survey(AnswerTopic.LOST, on, List.of()));
-        table.on(Question.AskServices.class, (step, on) -> context.survey(AnswerTopic.SERVICES, on, List.of()));
-        table.on(Question.AskUnits.class, (step, on) -> context.ask(AnswerTopic.UNITS, on, new HostQuery.CheckUnits()));
-        table.on(Question.AskAccess.class, (step, on) -> access.askAfterRestore(on));
-        table.on(
-                Question.AskReleases.class,
-                (step, on) -> releases.survey(AnswerTopic.RELEASES, on, step.release(), step.checksum()));
-        table.on(Question.AskResult.class, (step, on) -> releases.survey(AnswerTopic.RESULT, on, "", ""));
-        table.on(Question.AskCheck.class, (step, on) -> releases.checkRollback(on, step.release()));
-        table.on(Question.AskDeploy.class, (step, on) -> releases.deploy(on.get(0), step.release(), step.former()));
-        table.on(Question.AskRollback.class, (step, on) -> releases.rollBack(on.get(0), step.release(), step.former()));
-        table.on(Question.AskVerify.class, (step, on) -> releases.verify(on.get(0), step.release()));
-        table.on(Question.AskRestart.class, (step, on) -> releases.restart(on.get(0)));
-        table.on(Question.AskRemove.class, (step, on) -> releases.remove(on.get(0), step.deletesData()));
-        table.on(
-                Question.AskDismiss.class, (step, on) -> releases.dismiss(on.get(0), step.endpoints(), step.keepers()));
-        table.on(Question.AskReturn.class, (step, on) -> releases.takeBack(on.get(0), step.former()));
+    private void changeInstallation(InstallationStep action, List<String> on) throws IOException, InterruptedException {
+        switch (action) {
+            case InstallationStep.InstallRelease step -> installation.install(on, step.needy(), true);
+            case InstallationStep.InstallPrograms step -> installation.install(on, step.needy(), false);
+            case InstallationStep.Listen _ -> network.listen(on);
+            case InstallationStep.TestClientPorts step -> network.testClientPorts(on, step.endpoints());
+            case InstallationStep.TestPorts step -> network.testPorts(on, step.usualPort());
+            case InstallationStep.TestHttpPorts _ -> network.testHttpPorts(on);
+            case InstallationStep.Done step -> terminal.say(step.text());
+            case InstallationStep.ShowVariables step -> showVariables(on.size(), step.endpoints());
+        }
     }
 
-    private void addInstallationSteps() {
-        table.on(InstallationStep.InstallRelease.class, (step, on) -> installation.install(on, step.needy(), true));
-        table.on(InstallationStep.InstallPrograms.class, (step, on) -> installation.install(on, step.needy(), false));
-        table.on(InstallationStep.Listen.class, (step, on) -> network.listen(on));
-        table.on(InstallationStep.TestClientPorts.class, (step, on) -> network.testClientPorts(on, step.endpoints()));
-        table.on(InstallationStep.TestPorts.class, (step, on) -> network.testPorts(on, step.usualPort()));
-        table.on(InstallationStep.TestHttpPorts.class, (step, on) -> network.testHttpPorts(on));
-        table.on(InstallationStep.Done.class, (step, on) -> terminal.say(step.text()));
-        table.on(InstallationStep.ShowVariables.class, (step, on) -> showVariables(on.size(), step.endpoints()));
+    private void changeCertificates(CertificateStep action, List<String> on) throws IOException, InterruptedException {
+        switch (action) {
+            case CertificateStep.CreateAuthority step ->
+                certificates.createAuthority(context.tls(), String.join(",", step.nodes()));
+            case CertificateStep.ReplaceFolder step ->
+                certificates.replaceDirectory(step.nodes(), step.formerAuthorities());
+            case CertificateStep.DiscardCertificate step -> certificates.discard(step.owner());
+            case CertificateStep.Issue step -> certificates.run("add", step.owners());
+            case CertificateStep.Renew _ -> certificates.run("renew", List.of());
+            case CertificateStep.AddAuthority _ -> certificates.run("renew", List.of("--authority"));
+            case CertificateStep.DropAuthority _ -> certificates.run("renew", List.of("--drop-old"));
+            case CertificateStep.ForgetAuthority _ ->
+                Files.deleteIfExists(context.tls().formerAuthorities());
+            case CertificateStep.InstallCertificates _ -> certificates.install(on, cluster::certificatesOf);
+            case CertificateStep.InstallClientCertificates _ -> certificates.install(on, cluster::clientCertificatesOf);
+            case CertificateStep.InstallAuthorities _ ->
+                certificates.install(
+                        on, any -> context.tls().select().withAuthorities().read());
+            case CertificateStep.AwaitCertificates _ -> certificates.awaitReload();
+        }
     }
 
-    private void addCertificateSteps() {
-        table.on(
-                CertificateStep.CreateAuthority.class,
-                (step, on) -> certificates.createAuthority(context.tls(), String.join(",", step.nodes())));
-        table.on(
-                CertificateStep.ReplaceFolder.class,
-                (step, on) -> certificates.replaceDirectory(step.nodes(), step.formerAuthorities()));
-        table.on(CertificateStep.DiscardCertificate.class, (step, on) -> certificates.discard(step.owner()));
-        table.on(CertificateStep.Issue.class, (step, on) -> certificates.run("add", step.owners()));
-        table.on(CertificateStep.Renew.class, (step, on) -> certificates.run("renew", List.of()));
-        table.on(CertificateStep.AddAuthority.class, (step, on) -> certificates.run("renew", List.of("--authority")));
-        table.on(CertificateStep.DropAuthority.class, (step, on) -> certificates.run("renew", List.of("--drop-old")));
-        table.on(
-                CertificateStep.ForgetAuthority.class,
-                (step, on) -> Files.deleteIfExists(context.tls().formerAuthorities()));
-        table.on(
-                CertificateStep.InstallCertificates.class,
-                (step, on) -> certificates.install(on, cluster::certificatesOf));
-        table.on(
-                CertificateStep.InstallClientCertificates.class,
-                (step, on) -> certificates.install(on, cluster::clientCertificatesOf));
-        table.on(
-                CertificateStep.InstallAuthorities.class,
-                (step, on) -> certificates.install(
-                        on, any -> context.tls().select().withAuthorities().read()));
-        table.on(CertificateStep.AwaitCertificates.class, (step, on) -> certificates.awaitReload());
+    private void changeNodes(NodeStep action, List<String> on) throws IOException, InterruptedException {
+        switch (action) {
+            case NodeStep.Restore step -> nodes.restore(on, step.mark());
+            case NodeStep.Mark step -> hosts.everywhere(on, new HostChange.MarkUnfinished(step.mark()));
+            case NodeStep.Unmark _ -> hosts.everywhere(on, new HostChange.MarkFinished());
+            case NodeStep.Configure _ -> nodes.configure(on);
+            case NodeStep.Start _ -> nodes.start(on);
+            case NodeStep.Await _ -> nodes.await(on);
+            case NodeStep.Check _ -> nodes.check(on);
+            case NodeStep.Stop _ -> nodes.stop(on.getFirst());
+            case NodeStep.Guard _ -> hosts.everywhere(on, new HostChange.ForbidBootstrap());
+            case NodeStep.AllowBootstrap _ -> hosts.everywhere(on, new HostChange.AllowBootstrap());
+            case NodeStep.RequireMajority step -> nodes.requireMajority(on, step.host(), step.node());
+            case NodeStep.Restart _ -> nodes.restart(on);
+            case NodeStep.RestartIdle _ -> nodes.restartIdle(on);
+            case NodeStep.RestartNode _ -> hosts.everywhere(on, new HostChange.RestartNode());
+        }
     }
 
-    private void addNodeSteps() {
-        table.on(NodeStep.Restore.class, (step, on) -> nodes.restore(on, step.mark()));
-        table.on(NodeStep.Mark.class, (step, on) -> hosts.everywhere(on, new HostChange.MarkUnfinished(step.mark())));
-        table.on(NodeStep.Unmark.class, (step, on) -> hosts.everywhere(on, new HostChange.MarkFinished()));
-        table.on(NodeStep.Configure.class, (step, on) -> nodes.configure(on));
-        table.on(NodeStep.Start.class, (step, on) -> nodes.start(on));
-        table.on(NodeStep.Await.class, (step, on) -> nodes.await(on));
-        table.on(NodeStep.Check.class, (step, on) -> nodes.check(on));
-        table.on(NodeStep.Stop.class, (step, on) -> nodes.stop(on.get(0)));
-        table.on(NodeStep.Guard.class, (step, on) -> hosts.everywhere(on, new HostChange.ForbidBootstrap()));
-        table.on(NodeStep.AllowBootstrap.class, (step, on) -> hosts.everywhere(on, new HostChange.AllowBootstrap()));
-        table.on(NodeStep.RequireMajority.class, (step, on) -> nodes.requireMajority(on, step.host(), step.node()));
-        table.on(NodeStep.Restart.class, (step, on) -> nodes.restart(on));
-        table.on(NodeStep.RestartIdle.class, (step, on) -> nodes.restartIdle(on));
-        table.on(NodeStep.RestartNode.class, (step, on) -> hosts.everywhere(on, new HostChange.RestartNode()));
-    }
-
-    private void addKeeperSteps() {
-        table.on(
-                KeeperStep.RecordHosts.class,
-                (step, on) -> hosts.everywhere(on, new HostChange.WriteInventory(step.inventory())));
-        table.on(
-                KeeperStep.Separate.class,
-                (step, on) -> hosts.report(hosts.everywhere(
-                        on, host -> Call.of(new HostChange.Separate(cluster.clientCertificatesOf(host))))));
-        table.on(
-                KeeperStep.StartKeeper.class,
-                (step, on) -> hosts.reportInGroups(on, new HostChange.KeepServices(step.endpoints(), false)));
-        table.on(
-                KeeperStep.RestartKeeper.class,
-                (step, on) -> hosts.reportInGroups(on, new HostChange.KeepServices(step.endpoints(), true)));
-        table.on(
-                KeeperStep.AwaitKeepers.class,
-                (step, on) -> hosts.everywhere(on, new HostQuery.AwaitKeeper(context.timeoutSeconds())));
-        table.on(KeeperStep.ShutDown.class, (step, on) -> nodes.shutDown(on.get(0)));
-        table.on(
-                KeeperStep.ScheduleBackups.class,
-                (step, on) -> hosts.everywhere(on, new HostChange.ScheduleBackups(context.timeoutSeconds())));
-        table.on(KeeperStep.InstallNotifiers.class, (step, on) -> installNotifiers(on));
-        table.on(
-                KeeperStep.RestartNotifiers.class,
-                (step, on) -> hosts.everywhere(on, new HostChange.RestartNotifier()));
-        table.on(
-                KeeperStep.RestartBackups.class,
-                (step, on) -> hosts.report(hosts.everywhere(on, new HostChange.RestartBackups())));
+    private void changeKeepers(KeeperStep action, List<String> on) throws IOException, InterruptedException {
+        switch (action) {
+            case KeeperStep.RecordHosts step -> hosts.everywhere(on, new HostChange.WriteInventory(step.inventory()));
+            case KeeperStep.Separate _ ->
+                hosts.report(hosts.everywhere(
+                        on, host -> Call.of(new HostChange.Separate(cluster.clientCertificatesOf(host)))));
+            case KeeperStep.StartKeeper step ->
+                hosts.reportInGroups(on, new HostChange.KeepServices(step.endpoints(), false));
+            case KeeperStep.RestartKeeper step ->
+                hosts.reportInGroups(on, new HostChange.KeepServices(step.endpoints(), true));
+            case KeeperStep.AwaitKeepers _ -> hosts.everywhere(on, new HostQuery.AwaitKeeper(context.timeoutSeconds()));
+            case KeeperStep.ShutDown _ -> nodes.shutDown(on.getFirst());
+            case KeeperStep.ScheduleBackups _ ->
+                hosts.everywhere(on, new HostChange.ScheduleBackups(context.timeoutSeconds()));
+            case KeeperStep.InstallNotifiers _ -> installNotifiers(on);
+            case KeeperStep.RestartNotifiers _ -> hosts.everywhere(on, new HostChange.RestartNotifier());
+            case KeeperStep.RestartBackups _ -> hosts.report(hosts.everywhere(on, new HostChange.RestartBackups()));
+        }
     }
 
     /**
@@ -225,64 +207,60 @@ final class StepExecutor {
         targets.forEach(host -> hosts.everywhere(List.of(host), new HostChange.InstallNotifier(url.toString())));
     }
 
-    private void addAccessSteps() {
-        table.on(AccessStep.ChangeMembers.class, (step, on) -> access.changeMembers(on.get(0), step.words()));
-        table.on(AccessStep.AdmitKeepers.class, (step, on) -> access.admitKeepers(on.get(0)));
-        table.on(
-                AccessStep.Admit.class,
-                (step, on) -> access.change(
-                        on.get(0), "admit", step.principals(), "the hosts have no access to the registry yet"));
-        table.on(
-                AccessStep.Dismiss.class,
-                (step, on) -> access.change(
-                        on.get(0), "dismiss", step.names(), "the removed host still has access to the registry"));
-        table.on(
-                AccessStep.ForgetHosts.class,
-                (step, on) -> access.change(
-                        on.get(0),
+    private void changeAccess(AccessStep action, List<String> on) throws IOException, InterruptedException {
+        switch (action) {
+            case AccessStep.ChangeMembers step -> access.changeMembers(on.getFirst(), step.words());
+            case AccessStep.AdmitKeepers _ -> access.admitKeepers(on.getFirst());
+            case AccessStep.Admit step ->
+                access.change(
+                        on.getFirst(), "admit", step.principals(), "the hosts have no access to the registry yet");
+            case AccessStep.Dismiss step ->
+                access.change(
+                        on.getFirst(), "dismiss", step.names(), "the removed host still has access to the registry");
+            case AccessStep.ForgetHosts step ->
+                access.change(
+                        on.getFirst(),
                         "forget-hosts",
                         step.hostnames(),
-                        "the cluster still reports the removed host as lost"));
-        table.on(
-                AccessStep.ForgetHostAt.class,
-                (step, on) -> access.change(
-                        on.get(0),
+                        "the cluster still reports the removed host as lost");
+            case AccessStep.ForgetHostAt step ->
+                access.change(
+                        on.getFirst(),
                         "forget-host-at",
                         step.aliases(),
-                        "the cluster still reports the removed host as lost"));
-        table.on(
-                AccessStep.RetireKeeper.class,
-                (step, on) -> access.change(
-                        on.get(0), "retire-keeper", List.of(), "the shared certificate of the keepers is not revoked"));
-        table.on(AccessStep.RevokeTokens.class, (step, on) -> access.revokeTokens(on, step.nodeHost()));
+                        "the cluster still reports the removed host as lost");
+            case AccessStep.RetireKeeper _ ->
+                access.change(
+                        on.getFirst(),
+                        "retire-keeper",
+                        List.of(),
+                        "the shared certificate of the keepers is not revoked");
+            case AccessStep.RevokeTokens step -> access.revokeTokens(on, step.nodeHost());
+        }
     }
 
-    private void addReleaseSteps() {
-        table.on(ReleaseStep.Lock.class, (step, on) -> releases.lock(on.get(0), step.name()));
-        table.on(
-                ReleaseStep.AdmitService.class,
-                (step, on) -> terminal.refuse(releases.admit(step.admission(), ADMISSION_TIMEOUT).stream()
+    private void changeReleases(ReleaseStep action, List<String> on) throws IOException, InterruptedException {
+        switch (action) {
+            case ReleaseStep.Lock step -> releases.lock(on.getFirst(), step.name());
+            case ReleaseStep.AdmitService step ->
+                terminal.refuse(releases.admit(step.admission(), ADMISSION_TIMEOUT).stream()
                         .map(why -> step.admission().service() + " gets no access " + why)
-                        .toList()));
-        table.on(
-                ReleaseStep.ReadmitService.class,
-                (step, on) -> releases.admit(step.admission(), READMISSION_TIMEOUT)
-                        .ifPresent(why -> terminal.say("warning: the access of "
-                                + step.admission().service() + " cannot be verified " + why)));
-        table.on(ReleaseStep.CreateNote.class, (step, on) -> releases.note(step.file()));
-        table.on(ReleaseStep.DeleteLocalFiles.class, (step, on) -> releases.deleteLocalFiles(step.files()));
-        table.on(ReleaseStep.ConfirmDeletion.class, (step, on) -> releases.confirmDeletion(on, step.directory()));
-        table.on(ReleaseStep.PrepareService.class, (step, on) -> releases.prepare(on, step.user()));
-        table.on(
-                ReleaseStep.InstallServiceCertificate.class,
-                (step, on) -> releases.installCertificate(on, step.service()));
-        table.on(ReleaseStep.NoteServiceHosts.class, (step, on) -> releases.noteHosts(on));
-        table.on(ReleaseStep.NoteKeyspaces.class, (step, on) -> releases.noteKeyspaces(on, step.keyspaces()));
-        table.on(ReleaseStep.CopyRelease.class, (step, on) -> releases.copy(on, step.release(), step.checksum()));
-        table.on(ReleaseStep.CheckManifest.class, (step, on) -> releases.checkManifest(on));
-        table.on(
-                ReleaseStep.FinishRelease.class,
-                (step, on) -> releases.finish(on.get(0), step.surplus(), step.shared()));
+                        .toList());
+            case ReleaseStep.ReadmitService step ->
+                releases.admit(step.admission(), READMISSION_TIMEOUT)
+                        .ifPresent(why -> terminal.say(
+                                "warning: the access of " + step.admission().service() + " cannot be verified " + why));
+            case ReleaseStep.CreateNote step -> releases.note(step.file());
+            case ReleaseStep.DeleteLocalFiles step -> releases.deleteLocalFiles(step.files());
+            case ReleaseStep.ConfirmDeletion step -> releases.confirmDeletion(on, step.directory());
+            case ReleaseStep.PrepareService step -> releases.prepare(on, step.user());
+            case ReleaseStep.InstallServiceCertificate step -> releases.installCertificate(on, step.service());
+            case ReleaseStep.NoteServiceHosts _ -> releases.noteHosts(on);
+            case ReleaseStep.NoteKeyspaces step -> releases.noteKeyspaces(on, step.keyspaces());
+            case ReleaseStep.CopyRelease step -> releases.copy(on, step.release(), step.checksum());
+            case ReleaseStep.CheckManifest _ -> releases.checkManifest(on);
+            case ReleaseStep.FinishRelease step -> releases.finish(on.getFirst(), step.surplus(), step.shared());
+        }
     }
 
     private void showVariables(int nodeCount, String endpoints) {

@@ -27,7 +27,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -188,14 +187,6 @@ final class HostileAnswersTest {
             assertThat(changesOfOthers(all)).as("seed %d", seed).isSubsetOf(expected);
             assertThat(files()).as("seed %d", seed).isEqualTo(files);
         }
-    }
-
-    @Test
-    void eachStepCanBeExecuted() {
-        TlsDirectory tls = new TlsDirectory(folder);
-        StepContext context = new StepContext(null, null, null, tls, null, new PlannedCluster(tls), null);
-
-        assertThat(new StepExecutor(context, null, null).missing()).isEmpty();
     }
 
     /** The inventory has the name that each host reports for itself, and a failed host takes a deployment back. */
