@@ -87,6 +87,8 @@
  *       {@code StoragePreflightTest#zeroedHeaderWithEntriesBehindItIsRefused}.
  *   <li>Ratis waits for ever for a missing entry. Workaround: the start is refused. Test:
  *       {@code StoragePreflightTest#closedSegmentPassesOnlyWithEveryEntryOfItsName}.
+ *   <li>Ratis has no checksum for its copy of the founders. Workaround: {@code MetadataPreflight} deletes it. Test:
+ *       {@code StoragePreflightTest#theUncheckedCopyOfTheFoundersIsDeleted}.
  *   <li>Ratis has no checksum for votes. Workaround: {@code MetadataPreflight} compares with a copy. Test:
  *       {@code StoragePreflightTest#damagedVotesAreRefusedUnlessTheyForgetNothing}.
  *   <li>Ratis has none for members, and truncates their file on a full disk. Workaround: {@code MembersCopy}. Test:

@@ -226,6 +226,15 @@ final class StoragePreflightTest {
     }
 
     @Test
+    void theUncheckedCopyOfTheFoundersIsDeleted() throws IOException {
+        Path file = Files.writeString(current.resolve("raft-meta.bootstrap"), "damaged");
+
+        assertThat(StoragePreflight.check(folder, -1, -1)).isEmpty();
+
+        assertThat(file).doesNotExist();
+    }
+
+    @Test
     void damagedFileOfMembersIsRefusedWithoutACopyAndMendedWithOne() throws IOException {
         byte[] members = members(300, "n1-00000000000000a1");
         Path file = current.resolve("raft-meta.conf");

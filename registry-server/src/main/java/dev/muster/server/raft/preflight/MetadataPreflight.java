@@ -25,6 +25,9 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 public final class MetadataPreflight {
     public static final String MEMBERS = "raft-meta.conf";
 
+    /** The copy that Ratis keeps of the founders until it has applied a list of members. */
+    private static final String FOUNDERS = "raft-meta.bootstrap";
+
     private MetadataPreflight() {}
 
     /**
@@ -33,14 +36,17 @@ public final class MetadataPreflight {
      * @throws StorageException if the node must not start with these files
      */
     static List<String> check(DataFolder folder, Path groupFolder) throws IOException {
+        // The identity of the data directory has the founders, too. Ratis would refuse to start if its unchecked copy
+        // differed.
+        Files.deleteIfExists(groupFolder.resolve(FOUNDERS));
         List<String> repairs = checkMembers(folder, groupFolder.resolve(MEMBERS));
         checkVotes(folder, groupFolder.resolve(VoteStore.RATIS_FILE));
         return repairs;
     }
 
     /**
-     * Checks the file with the members, and restores it from its copy if it is damaged. If Ratis cannot read the
-     * members, it starts without any and waits for ever.
+     * Checks the file with the members, and restores it from its copy if it is damaged. Ratis does not start if it cannot
+     * read the members.
      */
     private static List<String> checkMembers(DataFolder folder, Path file) throws IOException {
         if (!Files.exists(file)) {
