@@ -74,9 +74,9 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <grpc.version>1.86.0</grpc.version>
-    <!-- The newest plugin with a complete set of executables on Maven Central. -->
-    <protoc-gen-grpc-java.version>1.86.0</protoc-gen-grpc-java.version>
-    <protobuf.version>4.37.1</protobuf.version>
+    <protoc-gen-grpc-java.version>${grpc.version}</protoc-gen-grpc-java.version>
+    <!-- Generated code that is compiled against 4.37 calls methods that the protobuf of supported platforms lacks: see OldestVersionsTest. -->
+    <protobuf.version>4.36.2</protobuf.version>
     <!-- Generated code needs a protobuf that is not older than itself: the oldest that a supported platform manages. -->
     <protoc.version>4.32.1</protoc.version>
     <netty.version>4.2.22.Final</netty.version>

@@ -135,7 +135,7 @@ final class JdkSearchIT {
                 PATH=/opt/tools/local/bin:$PATH muster
                 """);
 
-        assertThat(result.text()).isEqualTo("version \"26\"\n");
+        assertThat(result.text()).isEqualTo("version \"27\"\n");
     }
 
     @ParameterizedTest

@@ -41,7 +41,7 @@ final class MemoryLimitIT {
                 #!/bin/sh
                 case "$*" in *-version) echo -XX:MaxHeapSize=4294967296 ;; *) printf '%s\\n' "$@" ;; esac
                 """);
-        Files.writeString(folder.resolve("jdk/release"), "JAVA_VERSION=\"17\"\n");
+        Files.writeString(folder.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
     }
 
     @Test

@@ -1,18 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.compatibility;
+package dev.muster.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.abort;
 
-import dev.muster.testing.Programs;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The libraries and their dependencies run inside a service on Java 17, although the build and the programs need a later JDK. */
-final class OldestJvmTest {
+final class OldestJvmIT {
     private static final String SERVICE = """
             import dev.muster.client.ServiceInstance;
             import dev.muster.junit.MusterExtension;
@@ -29,12 +30,11 @@ final class OldestJvmTest {
             """;
 
     @Test
-    @Tag("integration")
     void aServiceRegistersAtAnEmbeddedNode(@TempDir Path directory) throws Exception {
         Path source = Files.writeString(directory.resolve("Service.java"), SERVICE);
         Path output = directory.resolve("output");
         Process service = new ProcessBuilder(
-                        Programs.jdk(17).resolve("bin/java").toString(),
+                        java17().toString(),
                         "-XX:TieredStopAtLevel=1",
                         "-Djava.io.tmpdir=" + directory,
                         "-cp",
@@ -49,6 +49,18 @@ final class OldestJvmTest {
             assertThat(service.exitValue()).isZero();
         } finally {
             service.destroyForcibly();
+        }
+    }
+
+    private static Path java17() throws IOException {
+        Path all = Path.of("/usr/lib/jvm");
+        try (Stream<Path> installed = Files.isDirectory(all) ? Files.list(all) : Stream.empty()) {
+            return installed
+                    .filter(home ->
+                            home.toString().matches(".*-17\\b.*") && Files.isExecutable(home.resolve("bin/javac")))
+                    .map(home -> home.resolve("bin/java"))
+                    .findFirst()
+                    .orElseGet(() -> abort("skipped: there is no JDK 17 in " + all));
         }
     }
 }
