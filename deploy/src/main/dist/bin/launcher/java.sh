@@ -127,6 +127,8 @@ fail_without_jdk() {
     fi
     shift 2
   done
+  feature "${JAVA_HOME:-/dev/null}"
+  if ((REPLY > 0)); then echo "JAVA_HOME names Java $REPLY. Without that variable, the launcher takes the newest installed JDK."; fi
   echo "Install one, or set JAVA_HOME to its folder."
   exit 1
 }
