@@ -44,6 +44,15 @@ final class LeadershipPolicy {
     private static final Comparator<Member> READY_FIRST =
             Comparator.comparing(Member::contact).thenComparing(FITTEST_FIRST);
 
+    /**
+     * Orders the successors of a forced transfer. Unlike {@link #READY_FIRST}, it prefers a member that only answers to one that would
+     * reject writes: a leader that was elected a moment ago may not have heard yet that the former is ready.
+     */
+    private static final Comparator<Member> USABLE_FIRST = Comparator.comparing(
+                    (Member member) -> member.contact() == Contact.SILENT)
+            .thenComparing(member -> member.fitness().harm().compareTo(Harm.STOPS_WRITES) >= 0)
+            .thenComparing(READY_FIRST);
+
     private final String self;
     private final Map<StepDownReason, Evidence> present = new EnumMap<>(StepDownReason.class);
     private final Map<StepDownReason, FaultBackoff> memories = new EnumMap<>(StepDownReason.class);
@@ -159,7 +168,7 @@ final class LeadershipPolicy {
 
     /** The successors for a forced transfer, the best first. Even an unfit member is better than none. */
     List<String> successors(List<Member> others) {
-        return names(afterSelf(others).stream().sorted(READY_FIRST).toList());
+        return names(afterSelf(others).stream().sorted(USABLE_FIRST).toList());
     }
 
     /** The members that should abstain when a damaged log forces an election. */

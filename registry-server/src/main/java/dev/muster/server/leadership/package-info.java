@@ -44,8 +44,8 @@
  * <p>A shutdown, a removal and the request of an operator are further reasons. Each leads to a transfer, without a
  * backoff.
  *
- * <p>The reasons without a backoff are forced: the leader always steps down, and prefers a ready member, and among
- * those the fittest. The other six follow these rules.
+ * <p>The reasons without a backoff are forced: the leader always steps down. It prefers a member that would accept
+ * writes, then a ready one, and among those the fittest. The other six follow these rules.
  *
  * <ol>
  *   <li><b>Each node tells its fitness</b> in the answer to the ping that the others send once a second

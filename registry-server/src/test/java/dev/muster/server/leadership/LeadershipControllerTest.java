@@ -109,6 +109,15 @@ final class LeadershipControllerTest implements LeadershipController.Raft {
     }
 
     @Test
+    void shutdownPrefersAMemberThatOnlyAnswersToAReadyOneThatWouldRejectWrites() {
+        others = List.of(unfit("n1", LOW_DISK_SPACE.label()), new Member("n3", Contact.ANSWERS, Fitness.FIT, 0));
+
+        var unused = controller.handOver(SHUTDOWN, "", node -> true);
+
+        assertThat(actions).containsExactly("transfer to [n3, n1]");
+    }
+
+    @Test
     void failingTransfersBecomeRare() {
         transfer = CompletableFuture.failedFuture(new IllegalStateException("n3 lags"));
         observe(LOW_DISK_SPACE, Duration.ofSeconds(1_000));
