@@ -68,7 +68,7 @@
 
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
-    <!-- The release for code that runs inside the JVMs of services: the libraries, and the tests' stand-ins for services. -->
+    <!-- The release for code that runs inside the JVMs of services: the libraries, the examples, and the services of tests. -->
     <services.java.release>17</services.java.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>

@@ -12,6 +12,7 @@
   <name>Muster :: examples</name>
 
   <properties>
+    <maven.compiler.release>${services.java.release}</maven.compiler.release>
     <spring-boot.version>4.2.1</spring-boot.version>
     <spring-cloud.version>2026.0.1</spring-cloud.version>
     <!-- The versions are those of Spring. -->

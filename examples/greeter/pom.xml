@@ -14,6 +14,7 @@
   <description>Two versions of a Spring Boot application that has no library of Muster: greeter-1.jar and greeter-2.jar.</description>
 
   <properties>
+    <maven.compiler.release>${services.java.release}</maven.compiler.release>
     <spring-boot.version>4.2.1</spring-boot.version>
     <logback.version>1.6.6</logback.version>
     <!-- The versions are those of Spring. -->

@@ -60,12 +60,12 @@ final class HostsPrivilegesIT {
         // Only ssh sessions know the last JDK, which has the owner of its archive.
         rack.succeeds("alpha", """
                 mkdir /opt/jdk
-                mount --bind "$(dirname "$(dirname "$(readlink -f /usr/bin/java)")")" /opt/jdk
+                mount --bind '%s' /opt/jdk
                 mount -t tmpfs -o mode=0755 none /usr/lib/jvm
                 sed -i 's|^exec [^ ]*|exec /opt/jdk/bin/java.real|' /opt/jdk/bin/java
                 chown 4242 /opt/jdk/bin/java
                 echo 'export JAVA_HOME=/opt/jdk' >/root/.bashrc
-                """);
+                """.formatted(System.getProperty("java.home")));
         Map<String, String> nodes = cluster.nodes();
         Result refused = cluster.script("restart");
         assertThat(refused.code()).isEqualTo(3);

@@ -87,7 +87,7 @@ final class HostsSetupIT {
                 mkdir /opt/leak
                 cat >/opt/leak/Leak.java <<'END'
                 %sEND
-                javac /opt/leak/Leak.java
+                javac --release 17 /opt/leak/Leak.java
                 cat >/etc/muster/keeper/leak.yaml <<'END'
                 argv: [/usr/bin/java, -Xmx32m, -cp, /opt/leak, Leak]
                 register: {service: leak, endpoints: {tcp: {host: 10.77.0.4, port: auto}}}
