@@ -36,11 +36,11 @@ public final class MetadataPreflight {
      * @throws StorageException if the node must not start with these files
      */
     static List<String> check(DataFolder folder, Path groupFolder) throws IOException {
+        List<String> repairs = checkMembers(folder, groupFolder.resolve(MEMBERS));
+        checkVotes(folder, groupFolder.resolve(VoteStore.RATIS_FILE));
         // The identity of the data directory has the founders, too. Ratis would refuse to start if its unchecked copy
         // differed.
         Files.deleteIfExists(groupFolder.resolve(FOUNDERS));
-        List<String> repairs = checkMembers(folder, groupFolder.resolve(MEMBERS));
-        checkVotes(folder, groupFolder.resolve(VoteStore.RATIS_FILE));
         return repairs;
     }
 
