@@ -18,9 +18,9 @@ if [[ -z $distribution ]]; then
 fi
 
 if ! "$distribution/bin/muster" java --find; then
-  echo "hosts: this machine cannot run the command, so nothing was changed (expected: a JDK 25 or newer on this machine, and in" \
-    'JAVA_HOME if that is set). To install one, run "apt install openjdk-25-jre-headless" on Debian and Ubuntu, or' \
-    '"dnf install java-25-openjdk-headless" on Red Hat' >&2
+  echo "hosts: this machine cannot run the command, so nothing was changed (expected: a JDK 25 or newer on this machine)." \
+    'To install one, run "apt install openjdk-25-jre-headless" on Debian and Ubuntu, or' \
+    '"dnf install java-25-openjdk-headless" on Red Hat. Debian 12 lacks that package: as root, unpack a JDK 25 in /opt there' >&2
   exit 3
 fi
 

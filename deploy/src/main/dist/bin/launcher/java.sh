@@ -42,27 +42,58 @@ feature() {
   fi
 }
 
+# Appends a path and its parents to "entries", from the top, as far as they exist.
+add_with_parents() {
+  if [[ -n ${1%/*} ]]; then add_with_parents "${1%/*}"; fi
+  if [[ -e $1 || -L $1 ]]; then entries+=("$1"); fi
+}
+
+# Prints the "entries" that a third user can change. It goes from the top and follows no link, so that no user can swap an
+# entry meanwhile. In a sticky directory, users can replace only their own entries.
+print_foreign_entries() {
+  find / ${entries[@]+"${entries[@]}"} -prune '(' "${foreign[@]}" -o "${shared[@]}" ! -perm -1000 ')' -print
+}
+
+# Prints the directories through which a third user can redirect a link among the "entries", also by way of further links.
+print_foreign_link_parents() {
+  local links targets path index hop
+  for ((hop = 0; hop < 40; hop++)); do
+    links=()
+    for path in ${entries[@]+"${entries[@]}"}; do [[ ! -L $path ]] || links+=("$path"); done
+    ((${#links[@]} > 0)) || return 0
+    # The readlink of BusyBox takes only one link.
+    path=$(readlink -- "${links[@]}" 2>/dev/null || for path in "${links[@]}"; do readlink -- "$path"; done)
+    IFS=$'\n' read -r -d '' -a targets <<<"$path" || true
+    entries=()
+    for index in "${!links[@]}"; do
+      path=${targets[index]}
+      [[ $path == /* ]] || path=${links[index]%/*}/$path
+      add_with_parents "$path"
+    done
+    print_foreign_entries || return
+  done
+  return 1
+}
+
 # Sets REPLY to the first path through which a third user can change the JDK in a directory, or to the reason why that is
 # unknown. REPLY is empty if only root and the caller can change the JDK. The directory has no links in its path.
 find_foreign_path() {
-  local path=$1 entries=() trees=() name
+  local entries=() trees=() name
   local foreign=(! -user 0 ! -user "$EUID") shared=(! -type l '(' -perm -020 -o -perm -002 ')')
-  while [[ -n $path ]]; do
-    entries=("$path" ${entries[@]+"${entries[@]}"})
-    path=${path%/*}
-  done
+  add_with_parents "$1"
   # Without lib/modules, bin/java is a wrapper in a directory such as /usr, whose other files do not matter.
   for name in bin bin/java conf lib release; do
     [[ -e $1/$name ]] || continue
     entries+=("$1/$name")
     if [[ -e $1/lib/modules ]]; then trees+=("$1/$name"); fi
   done
-  # From the top and without following links, so that no user can swap an entry meanwhile. In a sticky directory, users can
-  # replace only their own entries.
   REPLY=$(
     exec 2>&1
-    find / "${entries[@]}" -prune '(' "${foreign[@]}" -o "${shared[@]}" ! -perm -1000 ')' -print || exit
-    [[ ! -e $1/lib/modules ]] || exec find -L "${trees[@]}" '(' "${foreign[@]}" -o "${shared[@]}" ')' -print -prune
+    print_foreign_entries || exit
+    [[ -e $1/lib/modules ]] || exit 0
+    find -L "${trees[@]}" '(' "${foreign[@]}" -o "${shared[@]}" ')' -print -prune || exit
+    IFS=$'\n' read -r -d '' -a entries <<<"$(find -L "${trees[@]}")" || true
+    print_foreign_link_parents
   ) || REPLY=${REPLY:-find has failed}
   REPLY=${REPLY%%$'\n'*}
 }
@@ -75,13 +106,13 @@ consider_jdk() {
 
 # Sets java and java_feature. The search neither reads nor runs a JDK that a third user can change, because an application
 # in /opt could otherwise run its own code as root. The caller's choice is not examined: JAVA_HOME, and the java on the path
-# of a user other than root.
+# of a user other than root. A JAVA_HOME that is too old is ignored, because a service with that JDK may run the commands.
 find_java() {
   local candidates=() candidate on_path='' known seen=() skipped=()
   java='' java_feature=0
-  if [[ -n ${JAVA_HOME:-} ]]; then
+  if [[ -n ${JAVA_HOME:-} ]]; then consider_jdk "$JAVA_HOME"; fi
+  if [[ -n ${JAVA_HOME:-} ]] && ((REPLY == 0 || REPLY >= least)); then
     candidates=("$JAVA_HOME")
-    consider_jdk "$JAVA_HOME"
   else
     if on_path=$(command -v java); then
       on_path=$(readlink -f -- "$on_path")
@@ -119,7 +150,7 @@ fail_without_jdk() {
     if [[ $2 == "$1" || $2 == "$1"/* ]]; then
       printf 'Skipped %q, because another user can change %q. If it is a JDK that you trust, run as root:\n' "$1" "$2"
       printf '  chown -R root: %q && chmod -R go-w %q\n' "$1" "$1"
-    elif [[ $1 == "${2%/}"/* ]]; then
+    elif [[ $2 == /* ]]; then
       printf 'Skipped %q, because another user can change %q. Move it, or run as root:\n' "$1" "$2"
       printf '  chown root: %q && chmod go-w %q\n' "$2" "$2"
     else
@@ -128,7 +159,7 @@ fail_without_jdk() {
     shift 2
   done
   feature "${JAVA_HOME:-/dev/null}"
-  if ((REPLY > 0)); then echo "JAVA_HOME names Java $REPLY. Without that variable, the launcher takes the newest installed JDK."; fi
+  if ((REPLY > 0)); then echo "JAVA_HOME names Java $REPLY, which is too old."; fi
   echo "Install one, or set JAVA_HOME to its folder."
   exit 1
 }

@@ -69,6 +69,10 @@ final class JdkSearchIT {
                 "chmod 1777 /opt/new/lib",
                 "chmod 0777 /opt",
                 "install -o 4242 /dev/null /opt/library; ln -sf /opt/library /opt/new/lib/server/libjvm.so",
+                "install -d -o 4242 /opt/app; touch /opt/app/library; ln -s /opt/app/library /opt/new/lib/library",
+                "install -d -o 4242 /opt/app; ln -s ../../app/missing /opt/new/lib/library",
+                "install -d -o 4242 /opt/app; ln -s /bin/true /opt/app/hop; ln -s app/hop /opt/hop; ln -s /opt/hop /opt/new/lib/library",
+                "install -d -o 4242 /opt/app; mv /opt/new/conf /opt; ln -s ../conf /opt/new/conf; ln -s /opt/app/x /opt/conf/x",
                 "install -d -o 4242 /opt/app; mv /opt/new /opt/app/jdk; ln -s app/jdk /opt/new",
                 "chown -R 4242 /opt/new; PATH=/opt/new/bin:$PATH"
             })
@@ -84,6 +88,8 @@ final class JdkSearchIT {
                 "chmod 1777 /opt; muster",
                 "install -d -o 4242 /opt/new/logs; muster",
                 "ln -s /missing /opt/new/lib/src.zip; ln -s . /opt/new/jre; muster",
+                "mv /opt/new/conf /opt; ln -s ../conf /opt/new/conf; ln -s /bin/true /opt/conf/x; muster",
+                "jdk /opt/service 17; JAVA_HOME=/opt/service muster",
                 "chown -R 4242 /opt/new; muster_as 4242",
                 "chown -R 4242 /opt/new; JAVA_HOME=/opt/new muster",
                 "chown -R 4242 /opt/new; PATH=/opt/new/bin:$PATH muster_as 4243"
@@ -95,6 +101,14 @@ final class JdkSearchIT {
     @Test
     void otherUsersSkipAForeignJdkToo() throws Exception {
         assertThat(run("chown -R 4242 /opt/new; muster_as 4243").text()).isEqualTo(OLD);
+    }
+
+    @Test
+    void olderJavaHomeIsNamedIfTheSearchFindsNothing() throws Exception {
+        Result result = run("rm -r /usr/lib/jvm/old /opt/new; jdk /opt/service 21; JAVA_HOME=/opt/service muster");
+
+        assertThat(result.text()).contains("no JDK 25 or newer found", "JAVA_HOME names Java 21, which is too old");
+        assertThat(result.code()).isEqualTo(1);
     }
 
     @Test
@@ -139,7 +153,13 @@ final class JdkSearchIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"chown -R 4242 /opt/new", "chmod -R g+w /opt/new", "chown 4242 /opt"})
+    @ValueSource(
+            strings = {
+                "chown -R 4242 /opt/new",
+                "chmod -R g+w /opt/new",
+                "chown 4242 /opt",
+                "install -d -o 4242 /opt/app; ln -s /opt/app/x /opt/new/lib/x"
+            })
     void skippedJdkIsNamedWithACommandThatRepairsIt(String change) throws Exception {
         Result result = run(change + """
                 ; rm -r /usr/lib/jvm/old

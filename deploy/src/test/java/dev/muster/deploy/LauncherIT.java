@@ -307,9 +307,6 @@ final class LauncherIT {
         assertThat(run(folder.resolve("none"), Map.of(), "status").text())
                 .contains("no JDK 25 or newer found; looked in:")
                 .contains(folder.resolve("none").toString());
-        Result old = run(jdk("21.0.2"), Map.of(), "status");
-        assertThat(old.text()).contains("no JDK 25 or newer found", "JAVA_HOME names Java 21. Without that variable");
-        assertThat(old.code()).isEqualTo(1);
     }
 
     private Result call(String... arguments) throws IOException, InterruptedException {

@@ -22,6 +22,10 @@ public enum Prerequisite {
     TAR("tar", "tar"),
     USERADD("passwd", "shadow-utils");
 
+    private static final String WITHOUT_JAVA_PACKAGE =
+            ". Debian 12 has no package of JDK 25: unpack one as /opt/jdk-25,"
+                    + " and run \"chown -R root: /opt/jdk-25 && chmod -R go-w /opt/jdk-25\"";
+
     private final String debian;
     private final String redHat;
 
@@ -55,7 +59,7 @@ public enum Prerequisite {
                 ? problem
                 : problem + "; run \"apt install " + packages(known, each -> each.debian)
                         + "\" on Debian and Ubuntu, or \"dnf install " + packages(known, each -> each.redHat)
-                        + "\" on Red Hat";
+                        + "\" on Red Hat" + (known.contains(JAVA) ? WITHOUT_JAVA_PACKAGE : "");
     }
 
     private static String packages(List<Prerequisite> programs, Function<Prerequisite, String> name) {
