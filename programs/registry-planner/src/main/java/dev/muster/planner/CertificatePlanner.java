@@ -43,7 +43,29 @@ final class CertificatePlanner {
                 plan.problem(seat.host() + " has the node " + seat.member().node()
                         + " (expected: another name than that of a key in " + folder.path()
                         + " that no host may have)");
+            } else if (request.command().renews()) {
+                requireOwnNode(seat);
             }
+        }
+    }
+
+    /**
+     * Refuses a renewal if the other hosts or the TLS directory assign another node to a host than the host does
+     * itself. A compromised host would otherwise get the key of that node.
+     */
+    private void requireOwnNode(Cluster.Seat seat) {
+        Host host = seat.host();
+        String claimed = seat.member().node();
+        Stream<String> byHosts = cluster.survey().installed().stream()
+                .filter(other -> !other.equals(host))
+                .flatMap(other -> other.peers().on(host.destination()).stream())
+                .map(PeerEntry::node);
+        Stream<String> byFolder = folder.nodes().keySet().stream().filter(node -> folder.certifies(node, host.name()));
+        List<String> assigned = Stream.concat(byHosts, byFolder).distinct().toList();
+        if (!assigned.isEmpty() && !assigned.contains(claimed)) {
+            plan.problem(host + " has the node " + claimed + " (expected: " + String.join(" or ", assigned)
+                    + ", which the other hosts or " + folder.path() + " assign to it); check \"node\" and \"peers\" in"
+                    + " /etc/muster/muster.yaml on each host");
         }
     }
 

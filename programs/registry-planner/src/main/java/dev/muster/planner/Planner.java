@@ -38,7 +38,7 @@ final class Planner {
         Survey survey = Survey.of(input);
         Inventory inventory = Inventory.of(request, survey);
         boolean isSeparate = SeparateLayout.isUsed(request, survey);
-        Map<String, Facts> answers = isSeparate ? ServiceHosts.ask(request, inventory, survey, plan) : Map.of();
+        Map<String, Facts> answers = isSeparate ? ServiceHosts.ask(input, inventory, survey, plan) : Map.of();
         survey.validate(request, plan);
         ServiceHosts services = ServiceHosts.of(input, answers, inventory, survey, plan);
         if (!request.command().renews()) {

@@ -47,27 +47,51 @@ record ServiceHosts(List<Host> hosts, Map<String, String> leftOut) {
 
     /**
      * Surveys the hosts for services that the command names or the inventory lists, and returns their answers by ssh
-     * destination.
+     * destination. Does not connect to a host that is {@linkplain #isConfirmed unconfirmed}: its answer is an error.
      */
-    static Map<String, Facts> ask(Request request, Inventory inventory, Survey survey, PlanBuilder plan) {
+    static Map<String, Facts> ask(PlannerInput input, Inventory inventory, Survey survey, PlanBuilder plan) {
+        Request request = input.request();
         List<String> others = Stream.of(
                         request.hosts(),
                         request.services(),
                         request.lost().stream().toList())
                 .flatMap(List::stream)
                 .toList();
+        Map<Boolean, List<String>> listed = remembered(inventory, survey).stream()
+                .filter(entry -> others.stream().noneMatch(entry::isOn))
+                .collect(Collectors.partitioningBy(
+                        entry -> isConfirmed(entry, input, survey),
+                        Collectors.mapping(Inventory.Entry::destination, Collectors.toList())));
         List<String> destinations = Stream.concat(
-                        remembered(inventory, survey).stream()
-                                .filter(entry -> others.stream().noneMatch(entry::isOn))
-                                .map(Inventory.Entry::destination),
-                        request.services().stream())
+                        listed.getOrDefault(true, List.of()).stream(), request.services().stream())
                 .toList();
         Map<String, Facts> answers = new LinkedHashMap<>();
         if (!destinations.isEmpty()) {
             Map<String, Facts> all = plan.ask(AnswerTopic.SERVICES, destinations, new Question.AskServices());
             destinations.forEach(host -> answers.put(host, all.getOrDefault(host, Facts.NONE)));
         }
+        Facts unconfirmed = new Facts(List.of(
+                Survey.UNASKED,
+                "error only one host of a node lists it, and " + input.folder().path() + " has no certificate for it"
+                        + " (expected: a host that you have added); if it is one, name that directory with --tls, or"
+                        + " name it with --services in \"hosts.sh setup\""));
+        listed.getOrDefault(false, List.of()).forEach(host -> answers.putIfAbsent(host, unconfirmed));
         return answers;
+    }
+
+    /**
+     * Whether the operator's TLS directory or a second host confirms an entry of the inventory. Otherwise one
+     * compromised host of a node could make the operator run a program as root on any machine. A single host is believed
+     * if there is nothing to compare it with.
+     */
+    private static boolean isConfirmed(Inventory.Entry entry, PlannerInput input, Survey survey) {
+        long copies = survey.hosts().stream()
+                .filter(host -> Inventory.union(List.of(host)).entries().stream()
+                        .anyMatch(copy -> copy.isOn(entry.destination())))
+                .count();
+        return entry.isConfirmedBy(input.folder())
+                || copies > 1
+                || (input.request().hosts().size() == 1 && !input.folder().canIssue());
     }
 
     /** Splits the surveyed hosts into usable and skipped ones. A problem on a new host refuses the command. */

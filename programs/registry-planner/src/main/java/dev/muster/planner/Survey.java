@@ -15,6 +15,9 @@ import java.util.Optional;
  * @param absent the others, each with the reason
  */
 record Survey(List<Host> hosts, Map<String, String> absent) {
+    /** The fact that takes the place of the answer of a host to which the command has not connected. */
+    static final String UNASKED = "unasked";
+
     private static final int CLOCK_LIMIT_SECONDS = 5;
     private static final int MAX_NODES = 5;
 
@@ -76,6 +79,9 @@ record Survey(List<Host> hosts, Map<String, String> absent) {
      * not answer: REASON".
      */
     static String failure(String destination, Facts facts) {
+        if (facts.has(UNASKED)) {
+            return "is not asked: " + reason(destination, facts);
+        }
         return (facts.has("unfit") ? "cannot run the command: " : "does not answer: ") + reason(destination, facts);
     }
 

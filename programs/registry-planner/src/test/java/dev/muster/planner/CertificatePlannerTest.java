@@ -64,6 +64,30 @@ final class CertificatePlannerTest {
         assertThat(site.refuses("renew" + ALL)).contains("gamma has the node ca (expected: another name");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"n2", "n9"})
+    void hostGetsNoKeyOfAnotherNode(String claimed) {
+        site.host("beta").cutPower();
+        site.host("alpha").node = claimed;
+        site.host("alpha").peers = List.of(claimed + "=alpha:7440 alpha", "n1=beta:7440 beta", "n3=gamma:7440 gamma");
+        String refusal = "alpha has the node " + claimed + " (expected: n1";
+
+        assertThat(site.refuses("renew" + ALL)).contains(refusal);
+
+        site.keys = new Keys();
+        assertThat(site.refuses("renew --authority" + ALL))
+                .as("gamma alone contradicts it")
+                .contains(refusal);
+    }
+
+    @Test
+    void hostAloneGetsNoKeyOfAnotherNode() {
+        site.host("alpha").node = "n2";
+        site.host("alpha").peers = List.of("n2=alpha:7440 alpha");
+
+        assertThat(site.refuses("renew alpha")).contains("alpha has the node n2 (expected: n1");
+    }
+
     @Test
     void oneNodeWithoutTlsDoesNotMakeTheClusterPlaintext() {
         site.host("gamma").tls = false;

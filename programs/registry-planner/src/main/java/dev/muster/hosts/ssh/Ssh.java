@@ -30,8 +30,20 @@ public final class Ssh implements AutoCloseable {
     private static final String REMOTE_COMMAND = "exec sh -c '"
             + "if [ \"$(id -u)\" = 0 ]; then exec bash -s -- $SSH_CONNECTION; else exec sudo -n bash -s -- $SSH_CONNECTION; fi'";
 
-    private static final List<String> OPTIONS = List.of(
-            "-o", "BatchMode=yes", "-o", "ConnectTimeout=30", "-o", "ServerAliveInterval=10", "-o", "RequestTTY=no");
+    /**
+     * The options of each connection, which override the ssh configuration. Nothing is forwarded, because root on a
+     * compromised host could use the operator's agent to log in to all other hosts.
+     */
+    private static final List<String> OPTIONS = Stream.of(
+                    "BatchMode=yes",
+                    "ConnectTimeout=30",
+                    "ServerAliveInterval=10",
+                    "RequestTTY=no",
+                    "ForwardAgent=no",
+                    "ForwardX11=no")
+            .flatMap(option -> Stream.of("-o", option))
+            .toList();
+
     /**
      * How long {@link #close} waits for the connections to end. This is longer than a host needs to release its lock.
      */

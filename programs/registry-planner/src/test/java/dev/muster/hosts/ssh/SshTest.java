@@ -168,7 +168,17 @@ final class SshTest {
         assertThat(answer.errorText())
                 .contains(
                         "apt install openjdk-25-jre-headless tar passwd",
-                        "dnf install java-25-openjdk-headless tar shadow-utils");
+                        "dnf install java-25-openjdk-headless tar shadow-utils",
+                        "Debian 12 has no package of JDK 25");
+    }
+
+    @Test
+    void agentIsNotForwarded() throws Exception {
+        connect("echo \"$*\" >arguments", echoHost());
+
+        ask(Call.of(new HostChange.Start()));
+
+        assertThat(folder.resolve("arguments")).content().contains("-o ForwardAgent=no -o ForwardX11=no -- alpha");
     }
 
     @Test
