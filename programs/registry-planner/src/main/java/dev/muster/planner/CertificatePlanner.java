@@ -43,15 +43,16 @@ final class CertificatePlanner {
                 plan.problem(seat.host() + " has the node " + seat.member().node()
                         + " (expected: another name than that of a key in " + folder.path()
                         + " that no host may have)");
-            } else if (request.command().renews()) {
+            } else if (seat.host().hasNode() && !request.adds(seat.host().destination())) {
                 requireOwnNode(seat);
             }
         }
     }
 
     /**
-     * Refuses a renewal if the other hosts or the TLS directory assign another node to a host than the host does
-     * itself. A compromised host would otherwise get the key of that node.
+     * Refuses the command if the other hosts and the TLS directory assign another node to a host than the host does
+     * itself. A compromised host would otherwise get the key of that node from a renewal, or prepare that by having
+     * its {@code peers} written to the other hosts.
      */
     private void requireOwnNode(Cluster.Seat seat) {
         Host host = seat.host();

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 final class HostIdentityPlanner {
     private final TlsDirectorySnapshot folder;
     private final Cluster cluster;
+    private final List<Host> members;
     private final boolean hasTls;
     private final PlanBuilder plan;
     private final Map<Host, Inventory.Entry> entries = new LinkedHashMap<>();
@@ -39,6 +40,7 @@ final class HostIdentityPlanner {
             PlanBuilder plan) {
         this.folder = input.folder();
         this.cluster = cluster;
+        this.members = cluster.survey().members(input.request());
         this.hasTls = security == TlsSetup.TLS;
         this.plan = plan;
         this.before = inventory;
@@ -111,8 +113,17 @@ final class HostIdentityPlanner {
         return List.copyOf(names);
     }
 
+    /**
+     * Writes the inventory to the hosts of nodes. An unconfirmed entry stays only on the member that has reported it,
+     * because a second copy would confirm it.
+     */
     void record() {
-        plan.on(cluster.hosts(), new KeeperStep.RecordHosts(inventory.lines()));
+        Map<Inventory, List<Host>> hostsByCopy = cluster.hosts().stream()
+                .collect(Collectors.groupingBy(
+                        host -> members.contains(host) ? inventory.withFurther(Inventory.on(host)) : inventory,
+                        LinkedHashMap::new,
+                        Collectors.toList()));
+        hostsByCopy.forEach((copy, hosts) -> plan.on(hosts, new KeeperStep.RecordHosts(copy.lines())));
     }
 
     /** Admits the certificates of all active hosts. Includes hosts that do not answer, because a restored backup may lack them. */

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /**
  * The list of the present and former hosts of a cluster with separate users, with their roles. Each host of a node has
  * a copy. Entries and their flags are only ever added, so the union of the copies is right, whichever commands a host
- * has missed. Immutable.
+ * has missed; {@link InventoryCopies} forms it. Immutable.
  *
  * @param entries in the order of their ids, which is the order of their age among the entries of one host
  */
@@ -90,7 +90,11 @@ record Inventory(List<Entry> entries) {
          * is derived from the entry's ssh destination.
          */
         boolean isConfirmedBy(TlsDirectorySnapshot folder) {
-            return folder.hasCertificate(keeper()) && id.matches(Pattern.quote(idOf(destination)) + "(_\\d+)?");
+            return folder.hasCertificate(keeper()) && hasIdOfItsDestination();
+        }
+
+        boolean hasIdOfItsDestination() {
+            return id.matches(Pattern.quote(idOf(destination)) + "(_\\d+)?");
         }
 
         Entry with(String flag) {
@@ -99,6 +103,15 @@ record Inventory(List<Entry> entries) {
 
         Entry withNode(String node) {
             return with(NODE + node);
+        }
+
+        Entry withOnlyNodes(Predicate<String> isKept) {
+            return new Entry(
+                    id,
+                    destination,
+                    flags.stream()
+                            .filter(flag -> !flag.startsWith(NODE) || isKept.test(flag.substring(NODE.length())))
+                            .collect(Collectors.toSet()));
         }
 
         /** Returns the names that the host has had for itself, under which its keeper and its backups are listed. */
@@ -129,20 +142,9 @@ record Inventory(List<Entry> entries) {
         }
     }
 
-    /** Returns the inventory of the cluster whose nodes are on these hosts. */
-    static Inventory of(Request request, Survey survey) {
-        List<Host> members = survey.members(request);
-        if (!members.isEmpty()) {
-            return union(members);
-        }
-        // A new cluster inherits no active hosts from a former one, which may still run. It keeps the removed entries,
-        // because a backup may admit hosts that were removed later.
-        return merged(union(survey.hosts()).removed().stream());
-    }
-
-    static Inventory union(List<Host> hosts) {
-        return merged(hosts.stream()
-                .flatMap(host -> host.facts().all("inventory").stream())
+    /** Returns the copy that a host has reported. */
+    static Inventory on(Host host) {
+        return merged(host.facts().all("inventory").stream()
                 .map(LINE::matcher)
                 .filter(Matcher::matches)
                 .map(line -> new Entry(
@@ -154,7 +156,7 @@ record Inventory(List<Entry> entries) {
     }
 
     /** Merges the entries by id. If two have the same id, the destination of the first is kept. */
-    private static Inventory merged(Stream<Entry> entries) {
+    static Inventory merged(Stream<Entry> entries) {
         Map<String, Entry> byId =
                 new TreeMap<>(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()));
         entries.forEach(entry -> byId.merge(entry.id(), entry, Entry::merge));
@@ -163,6 +165,13 @@ record Inventory(List<Entry> entries) {
 
     Inventory with(Entry entry) {
         return merged(Stream.concat(Stream.of(entry), entries.stream()));
+    }
+
+    /** Adds the entries of another inventory whose ids this one lacks. */
+    Inventory withFurther(Inventory other) {
+        Set<String> ids = entries.stream().map(Entry::id).collect(Collectors.toSet());
+        return merged(
+                Stream.concat(entries.stream(), other.entries.stream().filter(entry -> !ids.contains(entry.id()))));
     }
 
     List<Entry> active() {

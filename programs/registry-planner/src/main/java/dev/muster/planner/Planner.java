@@ -36,9 +36,9 @@ final class Planner {
         this.request = input.request();
         this.plan = plan;
         Survey survey = Survey.of(input);
-        Inventory inventory = Inventory.of(request, survey);
+        Inventory inventory = new InventoryCopies(input, survey).confirmed();
         boolean isSeparate = SeparateLayout.isUsed(request, survey);
-        Map<String, Facts> answers = isSeparate ? ServiceHosts.ask(input, inventory, survey, plan) : Map.of();
+        Map<String, Facts> answers = isSeparate ? ServiceHosts.ask(input, survey, plan) : Map.of();
         survey.validate(request, plan);
         ServiceHosts services = ServiceHosts.of(input, answers, inventory, survey, plan);
         if (!request.command().renews()) {
@@ -82,7 +82,7 @@ final class Planner {
         Request request = input.request();
         Survey survey = Survey.of(input);
         if (request.lost()
-                .filter(lost -> ServiceHosts.includes(lost, Inventory.of(request, survey), survey))
+                .filter(lost -> ServiceHosts.includes(lost, new InventoryCopies(input, survey).confirmed(), survey))
                 .isEmpty()) {
             return input;
         }

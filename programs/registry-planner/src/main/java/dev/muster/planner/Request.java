@@ -91,6 +91,13 @@ record Request(
                 serviceOptions);
     }
 
+    /** Returns all hosts on the command line. */
+    List<String> namedHosts() {
+        return Stream.of(hosts, services, lost.stream().toList())
+                .flatMap(List::stream)
+                .toList();
+    }
+
     /** Returns the hosts that have a node before the command. */
     String presentHosts() {
         return Stream.concat(

@@ -47,23 +47,14 @@ record ServiceHosts(List<Host> hosts, Map<String, String> leftOut) {
 
     /**
      * Surveys the hosts for services that the command names or the inventory lists, and returns their answers by ssh
-     * destination. Does not connect to a host that is {@linkplain #isConfirmed unconfirmed}: its answer is an error.
+     * destination. Does not connect to a host that is listed without {@linkplain InventoryCopies confirmation}: its
+     * answer is an error.
      */
-    static Map<String, Facts> ask(PlannerInput input, Inventory inventory, Survey survey, PlanBuilder plan) {
+    static Map<String, Facts> ask(PlannerInput input, Survey survey, PlanBuilder plan) {
         Request request = input.request();
-        List<String> others = Stream.of(
-                        request.hosts(),
-                        request.services(),
-                        request.lost().stream().toList())
-                .flatMap(List::stream)
-                .toList();
-        Map<Boolean, List<String>> listed = remembered(inventory, survey).stream()
-                .filter(entry -> others.stream().noneMatch(entry::isOn))
-                .collect(Collectors.partitioningBy(
-                        entry -> isConfirmed(entry, input, survey),
-                        Collectors.mapping(Inventory.Entry::destination, Collectors.toList())));
+        InventoryCopies copies = new InventoryCopies(input, survey);
         List<String> destinations = Stream.concat(
-                        listed.getOrDefault(true, List.of()).stream(), request.services().stream())
+                        unnamed(copies.confirmed(), request, survey), request.services().stream())
                 .toList();
         Map<String, Facts> answers = new LinkedHashMap<>();
         if (!destinations.isEmpty()) {
@@ -75,23 +66,15 @@ record ServiceHosts(List<Host> hosts, Map<String, String> leftOut) {
                 "error only one host of a node lists it, and " + input.folder().path() + " has no certificate for it"
                         + " (expected: a host that you have added); if it is one, name that directory with --tls, or"
                         + " name it with --services in \"hosts.sh setup\""));
-        listed.getOrDefault(false, List.of()).forEach(host -> answers.putIfAbsent(host, unconfirmed));
+        unnamed(copies.all(), request, survey).forEach(host -> answers.putIfAbsent(host, unconfirmed));
         return answers;
     }
 
-    /**
-     * Whether the operator's TLS directory or a second host confirms an entry of the inventory. Otherwise one
-     * compromised host of a node could make the operator run a program as root on any machine. A single host is believed
-     * if there is nothing to compare it with.
-     */
-    private static boolean isConfirmed(Inventory.Entry entry, PlannerInput input, Survey survey) {
-        long copies = survey.hosts().stream()
-                .filter(host -> Inventory.union(List.of(host)).entries().stream()
-                        .anyMatch(copy -> copy.isOn(entry.destination())))
-                .count();
-        return entry.isConfirmedBy(input.folder())
-                || copies > 1
-                || (input.request().hosts().size() == 1 && !input.folder().canIssue());
+    /** Returns the destinations of the hosts for services that an inventory lists and the command line does not name. */
+    private static Stream<String> unnamed(Inventory inventory, Request request, Survey survey) {
+        return remembered(inventory, survey).stream()
+                .filter(entry -> request.namedHosts().stream().noneMatch(entry::isOn))
+                .map(Inventory.Entry::destination);
     }
 
     /** Splits the surveyed hosts into usable and skipped ones. A problem on a new host refuses the command. */
@@ -105,7 +88,8 @@ record ServiceHosts(List<Host> hosts, Map<String, String> leftOut) {
                     .orElseGet(() -> List.of("it " + Survey.failure(destination, facts)));
             if (problems.isEmpty()) {
                 hosts.add(host.orElseThrow());
-            } else if (inventory.find(entry -> entry.isOn(destination)).isEmpty()) {
+            } else if (input.request().services().contains(destination)
+                    && inventory.find(entry -> entry.isOn(destination)).isEmpty()) {
                 problems.forEach(problem -> plan.problem(destination + ": " + problem));
             } else {
                 leftOut.put(destination, String.join("; ", problems));

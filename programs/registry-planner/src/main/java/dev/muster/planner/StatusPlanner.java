@@ -17,7 +17,7 @@ final class StatusPlanner {
         Request request = input.request();
         Survey survey = Survey.of(input);
         List<String> failing = new ArrayList<>();
-        Map<String, Facts> answers = ServiceHosts.ask(input, Inventory.of(request, survey), survey, plan);
+        Map<String, Facts> answers = ServiceHosts.ask(input, survey, plan);
         answers.forEach((destination, facts) -> {
             Optional<Host> host = Host.of(destination, facts);
             Optional<Duration> left = host.flatMap(StatusPlanner::validity);

@@ -72,7 +72,9 @@ final class CertificatePlannerTest {
         site.host("alpha").peers = List.of(claimed + "=alpha:7440 alpha", "n1=beta:7440 beta", "n3=gamma:7440 gamma");
         String refusal = "alpha has the node " + claimed + " (expected: n1";
 
-        assertThat(site.refuses("renew" + ALL)).contains(refusal);
+        for (String command : List.of("renew", "up", "setup", "restart --at-once")) {
+            assertThat(site.refuses(command + ALL)).contains(refusal);
+        }
 
         site.keys = new Keys();
         assertThat(site.refuses("renew --authority" + ALL))

@@ -179,30 +179,6 @@ final class ServiceHostsTest {
         assertThat(site.host("zeta").layout).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"status", "renew", "restart", "setup"})
-    void inventoryOfOneHostCausesNoConnection(String command) {
-        site.host("alpha").claim("inventory zeta zeta services");
-
-        Site.Result result = site.ends(5, command + NODES);
-
-        assertThat(result.text()).contains("is not asked: only one host of a node lists it");
-        assertThat(result.steps("ask_services")).containsExactly("ask_services delta,epsilon");
-    }
-
-    @Test
-    void twoHostsOrTheCertificateConfirmAHost() {
-        site.host("gamma").cutPower();
-        site.host("beta").cutPower();
-        assertThat(site.run("status" + NODES).text()).contains("services on delta: the keeper runs");
-
-        site.keys = new Keys();
-        assertThat(site.run("status" + NODES).text()).contains("delta is not asked");
-
-        site.host("beta").error = "";
-        assertThat(site.run("status" + NODES).text()).contains("services on delta: the keeper runs");
-    }
-
     @Test
     void hostThatWasWipedIsInstalledAgainWithoutItsName() {
         site.host("delta").wipe();

@@ -31,7 +31,7 @@ public final class Ssh implements AutoCloseable {
             + "if [ \"$(id -u)\" = 0 ]; then exec bash -s -- $SSH_CONNECTION; else exec sudo -n bash -s -- $SSH_CONNECTION; fi'";
 
     /**
-     * The options of each connection, which override the ssh configuration. Nothing is forwarded, because root on a
+     * The options of each connection, which override the ssh configuration. No credentials are forwarded, because root on a
      * compromised host could use the operator's agent to log in to all other hosts.
      */
     private static final List<String> OPTIONS = Stream.of(
