@@ -57,12 +57,22 @@ final class CertificatePlanner {
     private void requireOwnNode(Cluster.Seat seat) {
         Host host = seat.host();
         String claimed = seat.member().node();
-        Stream<String> byHosts = cluster.survey().installed().stream()
+        List<Peers> others = cluster.survey().installed().stream()
                 .filter(other -> !other.equals(host))
-                .flatMap(other -> other.peers().on(host.destination()).stream())
-                .map(PeerEntry::node);
-        Stream<String> byFolder = folder.nodes().keySet().stream().filter(node -> folder.certifies(node, host.name()));
-        List<String> assigned = Stream.concat(byHosts, byFolder).distinct().toList();
+                .map(Host::peers)
+                .toList();
+        List<String> byHosts = others.stream()
+                .flatMap(peers -> peers.on(host.destination()).stream())
+                .map(PeerEntry::node)
+                .toList();
+        // A certificate overrules the other hosts only if they have missed the addition of its node.
+        Stream<String> byFolder = folder.nodes().keySet().stream()
+                .filter(node -> folder.certifies(node, host.name()))
+                .filter(node -> byHosts.isEmpty()
+                        || others.stream()
+                                .allMatch(peers -> peers.withNode(node).isEmpty()));
+        List<String> assigned =
+                Stream.concat(byHosts.stream(), byFolder).distinct().toList();
         if (!assigned.isEmpty() && !assigned.contains(claimed)) {
             plan.problem(host + " has the node " + claimed + " (expected: " + String.join(" or ", assigned)
                     + ", which the other hosts or " + folder.path() + " assign to it); check \"node\" and \"peers\" in"

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.planner;
 
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /**
  * Combines the copies of the {@link Inventory} on the hosts of nodes. One of these hosts may be compromised, and an
@@ -16,34 +18,40 @@ final class InventoryCopies {
     private final Request request;
     private final TlsDirectorySnapshot folder;
     private final Survey survey;
-    private final List<Inventory> copies;
+    /** The entries of all copies, in the order of the hosts. A copy has each id at most once. */
+    private final List<Inventory.Entry> reported;
+
+    private final Map<String, List<Inventory.Entry>> reportedById;
 
     InventoryCopies(PlannerInput input, Survey survey) {
         this.request = input.request();
         this.folder = input.folder();
         this.survey = survey;
-        this.copies = survey.members(request).stream().map(Inventory::on).toList();
+        this.reported = survey.members(request).stream()
+                .flatMap(host -> Inventory.on(host).entries().stream())
+                .toList();
+        this.reportedById = reported.stream().collect(Collectors.groupingBy(Inventory.Entry::id));
     }
 
     /** Returns the inventory with which the command works. */
     Inventory confirmed() {
-        if (copies.isEmpty()) {
+        if (survey.members(request).isEmpty()) {
             // A new cluster inherits no active hosts from a former one, which may still run. It keeps the removed
             // entries, because a backup may admit hosts that were removed later.
             return Inventory.merged(survey.hosts().stream().flatMap(host -> Inventory.on(host).removed().stream()));
         }
-        boolean hasOneNode =
-                request.hosts().stream().filter(host -> !request.adds(host)).count() == 1;
-        return Inventory.merged(hasOneNode ? reported() : reported().flatMap(entry -> confirmedPart(entry).stream()));
+        if (request.hosts().stream().filter(host -> !request.adds(host)).count() == 1) {
+            return all();
+        }
+        // A destination that two copies have takes precedence, because several destinations can have the same id.
+        return Inventory.merged(reported.stream()
+                .flatMap(entry -> confirmedPart(entry).stream())
+                .sorted(Comparator.comparing(entry -> !hasDestinationOfTwoCopies(entry))));
     }
 
     /** Returns the union of the copies, including what nothing confirms. */
     Inventory all() {
-        return Inventory.merged(reported());
-    }
-
-    private Stream<Inventory.Entry> reported() {
-        return copies.stream().flatMap(copy -> copy.entries().stream());
+        return Inventory.merged(reported.stream());
     }
 
     private Optional<Inventory.Entry> confirmedPart(Inventory.Entry entry) {
@@ -59,21 +67,24 @@ final class InventoryCopies {
         boolean isNamed = request.namedHosts().stream().anyMatch(entry::isOn);
         return entry.isConfirmedBy(folder)
                 || (isNamed && entry.hasIdOfItsDestination())
-                || isInTwoCopies(entry, copy -> copy.isOn(entry.destination()));
+                || hasDestinationOfTwoCopies(entry);
     }
 
+    private boolean hasDestinationOfTwoCopies(Inventory.Entry entry) {
+        return isInTwoCopies(entry, copy -> copy.isOn(entry.destination()));
+    }
+
+    /** The names in the certificate of a node confirm nothing, because hosts have reported them. */
     private boolean hasConfirmedNode(Inventory.Entry entry, String node) {
-        return folder.certifies(node, Host.nameOf(entry.destination()))
+        return isInTwoCopies(entry, copy -> copy.hasNode(node))
                 || survey.hosts().stream()
                         .anyMatch(host ->
-                                entry.isOn(host.destination()) && host.node().equals(node))
-                || isInTwoCopies(entry, copy -> copy.hasNode(node));
+                                entry.isOn(host.destination()) && host.node().equals(node));
     }
 
     private boolean isInTwoCopies(Inventory.Entry entry, Predicate<Inventory.Entry> agrees) {
-        Predicate<Inventory.Entry> isSame = copy -> copy.id().equals(entry.id()) && agrees.test(copy);
-        return copies.stream()
-                        .filter(copy -> copy.entries().stream().anyMatch(isSame))
+        return reportedById.getOrDefault(entry.id(), List.of()).stream()
+                        .filter(agrees)
                         .count()
                 > 1;
     }

@@ -191,8 +191,8 @@ final class SeparateLayout implements UserLayout {
     @Override
     public void recordRemoval() {
         request.lost()
-                .ifPresent(lost -> identities.remove(
-                        entry -> cluster.leaving().map(entry::hasNode).orElseGet(() -> entry.isOn(lost))));
+                .ifPresent(lost -> identities.remove(entry -> entry.isOn(lost)
+                        || cluster.leaving().filter(entry::hasNode).isPresent()));
     }
 
     @Override

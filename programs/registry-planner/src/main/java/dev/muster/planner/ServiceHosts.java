@@ -31,13 +31,18 @@ record ServiceHosts(List<Host> hosts, Map<String, String> leftOut) {
                 .toList();
     }
 
-    /** Whether a host that leaves is one for services. An interrupted run may have removed it already. */
+    /**
+     * Whether a host that leaves is one for services. An interrupted run may have removed it already. If at least half of
+     * the nodes list it in {@code peers}, it has a node, whatever it has reported for the inventory.
+     */
     static boolean includes(String lost, Inventory inventory, Survey survey) {
+        long listings = survey.installed().stream()
+                .filter(host -> host.peers().on(lost).isPresent())
+                .count();
         if (remembered(inventory, survey).stream().anyMatch(entry -> entry.isOn(lost))) {
-            return true;
+            return 2 * listings < survey.installed().size();
         }
-        return survey.installed().stream()
-                        .noneMatch(host -> host.peers().on(lost).isPresent())
+        return listings == 0
                 && inventory.entries().stream()
                         .filter(entry -> entry.isOn(lost))
                         .reduce((older, newer) -> newer)

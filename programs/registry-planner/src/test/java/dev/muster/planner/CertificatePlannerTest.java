@@ -83,6 +83,18 @@ final class CertificatePlannerTest {
     }
 
     @Test
+    void certificateOverrulesOnlyAHostThatDoesNotKnowTheNode() {
+        site.host("beta").cutPower();
+        site.host("alpha").node = "n2";
+        site.host("alpha").peers = List.of("n2=alpha:7440 alpha", "n1=beta:7440 beta", "n3=gamma:7440 gamma");
+        site.keys.nodes.put("n2", List.of("alpha"));
+        assertThat(site.refuses("renew" + ALL)).contains("alpha has the node n2 (expected: n1");
+
+        site.host("gamma").peers = List.of("n1=alpha:7440 alpha", "n3=gamma:7440 gamma");
+        assertThat(site.run("renew" + ALL).text()).contains("the certificates of 2 hosts are renewed");
+    }
+
+    @Test
     void hostAloneGetsNoKeyOfAnotherNode() {
         site.host("alpha").node = "n2";
         site.host("alpha").peers = List.of("n2=alpha:7440 alpha");

@@ -61,6 +61,46 @@ final class InventoryCopiesTest {
     }
 
     @Test
+    void nameInTheCertificateOfANodeConfirmsNoEntry() {
+        site.keys.nodes.put("n1", List.of("alpha", "delta"));
+        site.host("alpha").inventory = List.of("delta delta node=n1", "alpha alpha removed");
+
+        site.succeeds("renew" + NODES);
+
+        assertThat(site.host("alpha").certificates).doesNotContain("keeper.delta");
+    }
+
+    @Test
+    void twoCopiesOverruleADestinationWithTheSameId() {
+        site.host("alpha").inventory = List.of("delta delta- services");
+
+        assertThat(site.ends(5, "status" + NODES).steps("ask_services")).containsExactly("ask_services delta,epsilon");
+    }
+
+    @Test
+    void hostCannotPreventItsRemovalByListingItselfForServices() {
+        forge("alpha_7 alpha services");
+        site.succeeds("setup" + NODES);
+
+        site.succeeds("remove alpha beta gamma");
+
+        assertThat(site.admitted).noneMatch(name -> name.contains("alpha"));
+    }
+
+    @Test
+    void removedNodeLosesItsAccessAlthoughOnlyOneCopyListsIt() {
+        Machine beta = site.host("beta");
+        beta.inventory = beta.inventory.stream()
+                .filter(line -> !line.startsWith("gamma "))
+                .toList();
+        site.keys.nodes.put("n3", List.of("10.0.0.3"));
+
+        site.succeeds("remove gamma alpha beta");
+
+        assertThat(site.admitted).doesNotContain("keeper.gamma");
+    }
+
+    @Test
     void twoCopiesOrTheCertificateConfirmAHost() {
         site.host("gamma").cutPower();
         site.host("beta").cutPower();
