@@ -88,16 +88,21 @@ final class HostFilesIT {
         assertThat(host.resolve("etc/passwd")).content().startsWith("muster:");
     }
 
+    /** A keeper probes its own host, so the probes of a registered unit may use loopback. The node does not listen there. */
     @Test
     void noFileIsForOneMachineOnly() throws IOException {
         for (String folder : List.of("conf", "systemd")) {
             try (Stream<Path> files = Files.walk(HOME.resolve(folder))) {
                 assertThat(files.filter(Files::isRegularFile))
                         .isNotEmpty()
-                        .allSatisfy(file ->
-                                assertThat(file).content().doesNotContain("127.0.0.1", "localhost", "preset: local"));
+                        .allSatisfy((Path file) -> assertThat(withoutProbesOfInstances(Files.readString(file)))
+                                .doesNotContain("127.0.0.1", "localhost", "preset: local"));
             }
         }
+    }
+
+    private static String withoutProbesOfInstances(String text) {
+        return text.contains("\nregister:") ? text.replaceAll("(?m)^(ready|alive): .*", "") : text;
     }
 
     @Test
