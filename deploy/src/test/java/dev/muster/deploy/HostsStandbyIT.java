@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Two sites of three hosts with TLS go through the section "Standby site" of the manual, while clients keep running. */
 @EnabledOnOs(OS.LINUX)
 @Tag("nightly")
+@Tag("timed")
 @Timeout(1_800)
 final class HostsStandbyIT {
     private static final Map<String, String> FIRST =
