@@ -77,6 +77,7 @@ final class FullHeapTest {
     static final class Application {
         private static final int CLIENTS = 4;
         private static final int ROUNDS = 2;
+        private static final int LARGEST_ROW = 1 << 14;
         /** Longer than the ttl of the locks. */
         private static final long FULL_NANOS = Duration.ofSeconds(2).toNanos();
 
@@ -92,6 +93,7 @@ final class FullHeapTest {
             for (int round = 0; round < ROUNDS; round++) {
                 services.forEach(Service::acquireLock);
                 fillHeap();
+                freeHeap();
                 await().atMost(LONGEST_WAIT)
                         .ignoreExceptions()
                         .untilAsserted(() -> services.forEach(Service::assertWorks));
@@ -107,7 +109,7 @@ final class FullHeapTest {
         /** Allocates large arrays first, so that the heap is full at once. */
         private static void fillHeap() {
             long end = System.nanoTime() + FULL_NANOS;
-            int size = 1 << 14;
+            int size = LARGEST_ROW;
             while (System.nanoTime() - end < 0) {
                 try {
                     Object[] row = new Object[size];
@@ -115,6 +117,21 @@ final class FullHeapTest {
                     ballast = row;
                 } catch (OutOfMemoryError tooLarge) {
                     size = size > 8 ? size / 8 : 1;
+                }
+            }
+        }
+
+        /**
+         * Drops the ballast, and returns when a large allocation has succeeded. Once G1 has exceeded its GC overhead limit, it also fails
+         * the allocation whose collection frees the heap. That error may hit any thread, and must not end this one.
+         */
+        private static void freeHeap() {
+            ballast = null;
+            while (ballast == null) {
+                try {
+                    ballast = new Object[LARGEST_ROW];
+                } catch (OutOfMemoryError _) {
+                    // The next allocation finds the freed memory.
                 }
             }
             ballast = null;
