@@ -9,10 +9,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Combines the copies of the {@link Inventory} on the hosts of nodes. One of these hosts may be compromised, and an
- * entry decides to which machine a command connects and who gets a key. So the destination and the node of an entry
- * count only if a second copy, the operator's TLS directory or the command line confirms them. A removal needs no
- * confirmation, because it only takes access away. Immutable.
+ * Combines the copies of the {@link Inventory} on the hosts of nodes. One host may be compromised, and an entry decides where a command
+ * connects and who gets a key. So a destination counts only if a second copy, the operator's TLS directory or the command line confirms it,
+ * and a node only if a second copy or that host does. A removal needs no confirmation, because it only takes access away. If a command
+ * names only one existing host, nothing can contradict that host, and it is believed. Immutable.
  */
 final class InventoryCopies {
     private final Request request;
