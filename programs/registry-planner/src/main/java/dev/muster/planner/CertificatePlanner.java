@@ -52,7 +52,7 @@ final class CertificatePlanner {
     /**
      * Refuses the command if the other hosts and the TLS directory assign another node to a host than the host does
      * itself. A compromised host would otherwise get the key of that node from a renewal, or prepare that by having
-     * its {@code peers} written to the other hosts.
+     * its {@code peers} written to the other hosts. For the same reason, a renewal is refused if only absent hosts could tell.
      */
     private void requireOwnNode(Cluster.Seat seat) {
         Host host = seat.host();
@@ -77,6 +77,14 @@ final class CertificatePlanner {
             plan.problem(host + " has the node " + claimed + " (expected: " + String.join(" or ", assigned)
                     + ", which the other hosts or " + folder.path() + " assign to it); check \"node\" and \"peers\" in"
                     + " /etc/muster/muster.yaml on each host");
+        } else if (assigned.isEmpty()
+                && others.isEmpty()
+                && !cluster.isComplete()
+                && request.command().renews()) {
+            plan.problem("nothing confirms that " + host + " has the node " + claimed
+                    + " (expected: an answer from the host of another node, or the name " + host.name()
+                    + " in a certificate in " + folder.path()
+                    + "); repeat the command when one more host answers");
         }
     }
 

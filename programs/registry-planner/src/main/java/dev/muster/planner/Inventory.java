@@ -30,8 +30,8 @@ record Inventory(List<Entry> entries) {
     static final String BACKUPS = "backups";
     static final String NOTIFIER = "notifier";
     static final String REMOVED = "removed";
+    static final String NODE = "node=";
 
-    private static final String NODE = "node=";
     private static final String HOSTNAME = "hostname=";
     private static final Pattern LINE =
             Pattern.compile("([a-z0-9][a-z0-9._-]*) (?!\\S*@-)([a-zA-Z0-9._:][a-zA-Z0-9._:@-]*)((?: \\S+)*)");
@@ -97,6 +97,11 @@ record Inventory(List<Entry> entries) {
             return id.matches(Pattern.quote(idOf(destination)) + "(_\\d+)?");
         }
 
+        /** Whether the id spells the whole host name. Otherwise many names have this id, and its certificate identifies none of them. */
+        boolean hasWholeNameAsId() {
+            return id.matches(Pattern.quote(Host.nameOf(destination).toLowerCase(Locale.ROOT)) + "(_\\d+)?");
+        }
+
         Entry with(String flag) {
             return merge(new Entry(id, destination, Set.of(flag)));
         }
@@ -105,13 +110,8 @@ record Inventory(List<Entry> entries) {
             return with(NODE + node);
         }
 
-        Entry withOnlyNodes(Predicate<String> isKept) {
-            return new Entry(
-                    id,
-                    destination,
-                    flags.stream()
-                            .filter(flag -> !flag.startsWith(NODE) || isKept.test(flag.substring(NODE.length())))
-                            .collect(Collectors.toSet()));
+        Entry withOnly(Predicate<String> isKept) {
+            return new Entry(id, destination, flags.stream().filter(isKept).collect(Collectors.toSet()));
         }
 
         /** Returns the names that the host has had for itself, under which its keeper and its backups are listed. */

@@ -10,9 +10,16 @@ import java.util.stream.Collectors;
 
 /**
  * Combines the copies of the {@link Inventory} on the hosts of nodes. One host may be compromised, and an entry decides where a command
- * connects and who gets a key. So a destination counts only if a second copy, the operator's TLS directory or the command line confirms it,
- * and a node only if a second copy or that host does. A removal needs no confirmation, because it only takes access away. If a command
- * names only one existing host, nothing can contradict that host, and it is believed. Immutable.
+ * connects and who gets a key. So each part of an entry counts only if a second copy has it, or if something else confirms it:
+ *
+ * <ul>
+ *   <li>the destination: the operator's TLS directory, or the command line;
+ *   <li>a role for backups or messages: its certificate in the TLS directory;
+ *   <li>a node: the host of the entry.
+ * </ul>
+ *
+ * <p>A removal needs no confirmation, because it only takes access away. If a command names only one existing host, nothing can
+ * contradict that host, and it is believed. Immutable.
  */
 final class InventoryCopies {
     private final Request request;
@@ -43,10 +50,11 @@ final class InventoryCopies {
         if (request.hosts().stream().filter(host -> !request.adds(host)).count() == 1) {
             return all();
         }
-        // A destination that two copies have takes precedence, because several destinations can have the same id.
+        // A destination that two copies have takes precedence, because copies can differ in its login user or spelling.
         return Inventory.merged(reported.stream()
                 .flatMap(entry -> confirmedPart(entry).stream())
-                .sorted(Comparator.comparing(entry -> !hasDestinationOfTwoCopies(entry))));
+                .sorted(Comparator.comparing(entry ->
+                        !isInTwoCopies(entry, copy -> copy.destination().equals(entry.destination())))));
     }
 
     /** Returns the union of the copies, including what nothing confirms. */
@@ -60,26 +68,29 @@ final class InventoryCopies {
         }
         return Optional.of(entry)
                 .filter(this::hasConfirmedDestination)
-                .map(placed -> placed.withOnlyNodes(node -> hasConfirmedNode(placed, node)));
+                .map(placed -> placed.withOnly(
+                        flag -> isInTwoCopies(placed, copy -> copy.has(flag)) || needsNoSecondCopy(placed, flag)));
     }
 
     private boolean hasConfirmedDestination(Inventory.Entry entry) {
         boolean isNamed = request.namedHosts().stream().anyMatch(entry::isOn);
-        return entry.isConfirmedBy(folder)
+        return (entry.isConfirmedBy(folder) && entry.hasWholeNameAsId())
                 || (isNamed && entry.hasIdOfItsDestination())
-                || hasDestinationOfTwoCopies(entry);
+                || isInTwoCopies(entry, copy -> copy.isOn(entry.destination()));
     }
 
-    private boolean hasDestinationOfTwoCopies(Inventory.Entry entry) {
-        return isInTwoCopies(entry, copy -> copy.isOn(entry.destination()));
+    private boolean needsNoSecondCopy(Inventory.Entry entry, String flag) {
+        return switch (flag) {
+            case Inventory.BACKUPS -> folder.hasCertificate(entry.backup());
+            case Inventory.NOTIFIER -> folder.hasCertificate(entry.notifier());
+            default -> !flag.startsWith(Inventory.NODE) || isNodeOfItsHost(entry, flag);
+        };
     }
 
     /** The names in the certificate of a node confirm nothing, because hosts have reported them. */
-    private boolean hasConfirmedNode(Inventory.Entry entry, String node) {
-        return isInTwoCopies(entry, copy -> copy.hasNode(node))
-                || survey.hosts().stream()
-                        .anyMatch(host ->
-                                entry.isOn(host.destination()) && host.node().equals(node));
+    private boolean isNodeOfItsHost(Inventory.Entry entry, String flag) {
+        return survey.hosts().stream()
+                .anyMatch(host -> entry.isOn(host.destination()) && flag.equals(Inventory.NODE + host.node()));
     }
 
     private boolean isInTwoCopies(Inventory.Entry entry, Predicate<Inventory.Entry> agrees) {

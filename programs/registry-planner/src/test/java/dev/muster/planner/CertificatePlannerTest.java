@@ -95,6 +95,17 @@ final class CertificatePlannerTest {
     }
 
     @Test
+    void renewalNeedsAnotherHostIfNoCertificateNamesTheOnlyOneThatAnswers() {
+        site.keys.nodes.replaceAll((node, names) -> List.of("10.0.0." + node.substring(1)));
+        site.host("beta").cutPower();
+        site.host("gamma").cutPower();
+        assertThat(site.refuses("renew" + ALL)).contains("nothing confirms that alpha has the node n1");
+
+        site.host("beta").error = "";
+        assertThat(site.run("renew" + ALL).text()).contains("the certificates of 2 hosts are renewed");
+    }
+
+    @Test
     void hostAloneGetsNoKeyOfAnotherNode() {
         site.host("alpha").node = "n2";
         site.host("alpha").peers = List.of("n2=alpha:7440 alpha");

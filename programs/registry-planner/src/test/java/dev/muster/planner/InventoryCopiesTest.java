@@ -78,6 +78,45 @@ final class InventoryCopiesTest {
     }
 
     @Test
+    void certificateConfirmsNoOtherNameWithTheSameId() {
+        site.host("alpha").inventory = List.of("delta delta" + "._".repeat(22) + ".other.example services");
+        site.host("gamma").cutPower();
+
+        assertThat(site.run("status" + NODES).steps("ask_services")).containsExactly("ask_services delta,epsilon");
+    }
+
+    @Test
+    void twoCopiesOverruleAnotherLoginUser() {
+        site.host("alpha").inventory = List.of("delta other@delta services");
+
+        assertThat(site.run("status" + NODES).steps("ask_services")).containsExactly("ask_services delta,epsilon");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"backups", "notifier"})
+    void oneCopyGivesAHostNoRoleHoweverOftenTheCommandRuns(String role) {
+        List<String> admitted = List.copyOf(site.admitted);
+
+        for (int run = 0; run < 2; run++) {
+            forge("epsilon epsilon services " + role);
+            site.succeeds("setup" + NODES);
+        }
+
+        assertThat(site.host("epsilon").certificates).containsExactly("keeper.epsilon");
+        assertThat(site.admitted).containsExactlyInAnyOrderElementsOf(admitted);
+    }
+
+    @Test
+    void certificateConfirmsARole() {
+        site.host("beta").cutPower();
+        site.host("gamma").cutPower();
+
+        site.run("renew" + NODES);
+
+        assertThat(site.host("alpha").certificates).containsExactly("keeper.alpha", "backup.alpha");
+    }
+
+    @Test
     void hostCannotPreventItsRemovalByListingItselfForServices() {
         forge("alpha_7 alpha services");
         site.succeeds("setup" + NODES);
