@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The manifests for Kubernetes: the form of their certificates, and containers of the image with their settings. */
 @EnabledOnOs(OS.LINUX)
 @Tag("system")
+@Tag("timed")
 @Timeout(600)
 final class KubernetesIT {
     private static final Path MANIFESTS = Path.of("kubernetes/muster.yaml");
