@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @EnabledOnOs(OS.LINUX)
 @Tag("system")
+@Tag("timed")
 @Timeout(1_500)
 final class HostsPreviousReleaseIT {
     private static final Path PROJECT = Path.of("..").toAbsolutePath();
