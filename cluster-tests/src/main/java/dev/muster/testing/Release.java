@@ -21,7 +21,14 @@ import java.util.stream.Stream;
  */
 public final class Release {
     private static final List<String> SMALL_JVM = List.of(
-            "-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xshare:auto", "-XX:+ExitOnOutOfMemoryError");
+            "-Xmx192m",
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-Xshare:auto",
+            "-XX:+ExitOnOutOfMemoryError",
+            // As in the launcher. Without these two, the JVM adds warnings about Netty to the output of a command.
+            "--enable-native-access=ALL-UNNAMED",
+            "--sun-misc-unsafe-memory-access=allow");
 
     private final List<String> jvmOptions;
     private final boolean hasCoverage;
