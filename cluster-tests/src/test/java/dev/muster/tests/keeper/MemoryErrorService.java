@@ -4,11 +4,11 @@ package dev.muster.tests.keeper;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.muster.support.Jvm;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,17 +38,13 @@ final class MemoryErrorService {
 
     /** Returns the beginning of a command that runs the service, as items of a YAML list. The caller adds the port. */
     static String argv(Path java, String... options) {
-        try {
-            Path classes = Path.of(MemoryErrorService.class
-                    .getProtectionDomain()
-                    .getCodeSource()
-                    .getLocation()
-                    .toURI());
-            return "%s, %s, -XX:+UseSerialGC, -cp, '%s', %s"
-                    .formatted(java, String.join(", ", options), classes, MemoryErrorService.class.getName());
-        } catch (URISyntaxException e) {
-            throw new IllegalStateException(e);
-        }
+        return argv(java, Path.of(Jvm.classPathOf(MemoryErrorService.class)), options);
+    }
+
+    /** Like {@link #argv(Path, String...)}, with the class file of this directory. */
+    static String argv(Path java, Path classes, String... options) {
+        return "%s, %s, -XX:+UseSerialGC, -cp, '%s', %s"
+                .formatted(java, String.join(", ", options), classes, MemoryErrorService.class.getName());
     }
 
     /** Like {@link #argv(Path, String...)}, for a marked process with 32 MB that waits for {@link #hold}. */

@@ -29,9 +29,12 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -60,11 +63,23 @@ final class MemoryUnderLoadTest {
             "class-histogram.txt",
             "heap.hprof.gz");
 
+    @TempDir
+    static Path classes;
+
     /** A service for each test, because the tests share a cluster. */
     private final String service = "hungry-" + UUID.randomUUID();
 
     @RegisterExtension
     final KeeperHost host = new KeeperHost();
+
+    /** Compiles the service for Java 17, the oldest JVM of services. The build has compiled it for Java 25. */
+    @BeforeAll
+    static void compileService() {
+        String source = "src/test/java/" + MemoryErrorService.class.getName().replace('.', '/') + ".java";
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(null, null, null, "--release=17", "-proc:none", "-d", classes.toString(), source))
+                .isZero();
+    }
 
     static Stream<Arguments> errorsOnEachJdk() throws IOException {
         Path own = Path.of(System.getProperty("java.home")).toRealPath();
@@ -143,13 +158,13 @@ final class MemoryUnderLoadTest {
     }
 
     private void define(String unit, Path jdk) {
-        host.manifest(
-                unit, """
+        host.manifest(unit, """
                 argv: [%s, '${port.http}']
                 register: {service: %s, endpoints: {http: {host: 127.0.0.1, port: auto}}}
                 ready: {http: 'http://127.0.0.1:${port.http}/'}
                 memory: {restarts: 2}
-                """.formatted(MemoryErrorService.argv(jdk.resolve("bin/java"), "-Xmx32m", "-Xss512k"), service));
+                """.formatted(
+                        MemoryErrorService.argv(jdk.resolve("bin/java"), classes, "-Xmx32m", "-Xss512k"), service));
     }
 
     /** Returns the serving instance of the unit {@code a}. */
