@@ -67,6 +67,8 @@ final class ApplyWithoutRegistryTest {
         try (ServiceView view = client.view(app.name());
                 Callers callers = Callers.fast(proxy, view)) {
             outage.begin(cluster.node(1));
+            // The keeper trusts an answer of the registry for a second. Until then, this is an outage at the switch.
+            callers.awaitAnswersOf(Duration.ofSeconds(2));
             assertThat(app.apply("v2").fails()).contains("the process is untouched");
             assertThat(app.versions().running()).containsExactly("v1");
             callers.assertNoneFailed();

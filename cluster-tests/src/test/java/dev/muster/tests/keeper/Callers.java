@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.client.ServiceView;
+import java.time.Duration;
 import java.util.List;
 
 /** Steady calls through nginx and through a view. Neither repeats a failed call. Not thread-safe. */
@@ -30,6 +31,11 @@ final class Callers implements AutoCloseable {
     /** Begins a call of 5 s each second, so that some begin before a switch and outlast the default drain. */
     static Callers slow(NginxProxy proxy, ServiceView view) {
         return new Callers(proxy, view, "/slow", 1);
+    }
+
+    /** Waits for as many further answers as the callers get in this time. */
+    void awaitAnswersOf(Duration time) {
+        direct.awaitMore(Math.toIntExact(perSecond * time.toSeconds()));
     }
 
     /** Waits for further answers, ends the calls, and asserts that all have succeeded. */
