@@ -68,8 +68,9 @@ record ServiceHosts(List<Host> hosts, Map<String, String> leftOut) {
         }
         Facts unconfirmed = new Facts(List.of(
                 Survey.UNASKED,
-                "error only one host of a node lists it, and " + input.folder().path() + " has no certificate for it"
-                        + " (expected: a host that you have added); if it is one, name that directory with --tls, or"
+                "error only one host of a node lists it, and no certificate in "
+                        + input.folder().path() + " confirms"
+                        + " it (expected: a host that you have added); if it is one, name that directory with --tls, or"
                         + " name it with --services in \"hosts.sh setup\""));
         unnamed(copies.all(), request, survey).forEach(host -> answers.putIfAbsent(host, unconfirmed));
         return answers;
