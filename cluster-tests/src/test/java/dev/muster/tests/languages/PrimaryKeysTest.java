@@ -47,6 +47,12 @@ final class PrimaryKeysTest {
     private static final String CLUSTER = "registry";
     private static final int SOURCES = 4;
 
+    /**
+     * A default reserve is at most ten times what its process has used. A source inserts at most 20 rows per second, so
+     * its reserve then lasts for about five minutes.
+     */
+    private static final int ROWS_BEFORE_FAULTS = 600;
+
     private final List<Child> programs = new ArrayList<>();
     private final List<CompletableFuture<Void>> callers = new ArrayList<>();
     /** The servers discard lower numbers. */
@@ -86,7 +92,7 @@ final class PrimaryKeysTest {
                     first,
                     standby,
                     start(first, Map.of(), tools + "/psql", "-Xq", "-vON_ERROR_STOP=1", database.url()));
-            awaitRows(database, 100);
+            awaitRows(database, ROWS_BEFORE_FAULTS);
             follow.awaitOutput("(?m)^ *\\d+ +\\d+ *$", TIMEOUT);
             String faultsBegan = database.sql("select now()");
 
