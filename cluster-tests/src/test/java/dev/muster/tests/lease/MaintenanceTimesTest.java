@@ -37,6 +37,9 @@ final class MaintenanceTimesTest {
                     .mapToObj(i -> registration("service-" + i / 50, "i" + i, "10.0.0." + i % HOSTS))
                     .toList());
         }
+        // The first maintenance loads classes in all four JVMs, whatever the number of its instances.
+        operator.write(registration("single", "s", "10.0.2.1"));
+        operator.maintenance().start(MaintenanceScope.host("10.0.2.1"), "warm-up");
         IntStream.range(0, 300).forEach(i -> timeOfWrite(writer));
         MaintenanceScope host = MaintenanceScope.host("10.0.0.1");
         assertThat(operator.maintenance().preview(host).instances()).isEqualTo(INSTANCES_PER_HOST);

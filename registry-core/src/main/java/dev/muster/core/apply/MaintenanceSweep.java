@@ -18,7 +18,8 @@ import java.util.List;
  * one {@link Draft}. Not thread-safe.
  *
  * <p>A command changes 50 instances, each with an event. So the start for a host with 1,000 instances delays other
- * writes by less than 150 ms. For a host, the sweep examines all instances of the registry, 5,000 at a time.
+ * writes by less than 150 ms. The first maintenance after a start of the nodes also loads classes, and has taken up to
+ * 200 ms with three nodes on two CPUs. For a host, the sweep examines all instances of the registry, 5,000 at a time.
  */
 final class MaintenanceSweep {
     private final Draft draft;
