@@ -20,15 +20,20 @@ import java.util.stream.Stream;
  * client of each release. Immutable.
  */
 public final class Release {
+    /** As in the launcher. Without it, the JVM adds a warning about Netty to the output of a command. */
+    private static final String NATIVE_ACCESS = "--enable-native-access=ALL-UNNAMED";
+
+    /** As in the launcher. Without it, Netty allocates its buffers outside the direct memory that a node measures. */
+    private static final String UNSAFE_ACCESS = "--sun-misc-unsafe-memory-access=allow";
+
     private static final List<String> SMALL_JVM = List.of(
             "-Xmx192m",
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
             "-Xshare:auto",
             "-XX:+ExitOnOutOfMemoryError",
-            // As in the launcher. Without these two, the JVM adds warnings about Netty to the output of a command.
-            "--enable-native-access=ALL-UNNAMED",
-            "--sun-misc-unsafe-memory-access=allow");
+            NATIVE_ACCESS,
+            UNSAFE_ACCESS);
 
     private final List<String> jvmOptions;
     private final boolean hasCoverage;
@@ -57,6 +62,8 @@ public final class Release {
                         "-XX:NewSize=16m",
                         "-XX:MaxNewSize=64m",
                         "-XX:+ExitOnOutOfMemoryError",
+                        NATIVE_ACCESS,
+                        UNSAFE_ACCESS,
                         "-cp",
                         testClassPath()),
                 false);
