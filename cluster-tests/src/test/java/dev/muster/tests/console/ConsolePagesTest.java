@@ -192,9 +192,8 @@ final class ConsolePagesTest {
 
             Browser browser = open(full, new Page("", "the memory quota is"), PHONE_WIDTH);
 
-            assertThat(browser.evaluate("document.querySelector('.health').className")
-                            .toString())
-                    .contains("warn");
+            // The list of problems has a request of its own, and can show the text one poll before the top line does.
+            browser.awaitTrue("document.querySelector('.health.warn')?.innerText.includes('the memory quota is')");
 
             full.admin().setNamespaceQuota("test", 2 << 20);
             browser.evaluate("location.hash = '#/quota'");
