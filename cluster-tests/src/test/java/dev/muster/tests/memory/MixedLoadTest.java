@@ -13,6 +13,7 @@ import dev.muster.tests.RawNode;
 import dev.muster.v1.CreateKeyspaceRequest;
 import dev.muster.v1.KeyspacesGrpc;
 import dev.muster.v1.LookupRequest;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -66,16 +67,29 @@ final class MixedLoadTest {
             SeedRunner.of("memory.seed", seed -> run(cluster, seed)).run(SEEDS);
 
             for (TestNode node : cluster.nodes()) {
-                await(node + " answers a large read again").until(() -> {
-                    try (Read.Call call = new HttpRead("/metrics/services", "text/plain").start(node)) {
-                        Read.Outcome outcome = call.finish();
-                        LOG.info("a large read at {}: {}", node.name(), outcome);
-                        return outcome == Read.Outcome.COMPLETE;
-                    }
-                });
+                await(node + " answers a large read again").until(() -> answersLargeRead(node));
             }
             healthy.forEach(HealthyClient::close);
             cluster.verify();
+        }
+    }
+
+    /**
+     * Reads a large answer once. Together with the caches that the waves have filled, it can open the circuit breaker,
+     * which drops these caches and ends the answer. Any other truncated answer is an error.
+     */
+    private static boolean answersLargeRead(TestNode node) {
+        long trips = Scrape.of(node).trips();
+        try (Read.Call call = new HttpRead("/metrics/services", "text/plain").start(node)) {
+            Read.Outcome outcome = call.finish();
+            LOG.info("a large read at {}: {}", node.name(), outcome);
+            return outcome == Read.Outcome.COMPLETE;
+        } catch (UncheckedIOException e) {
+            if (Scrape.of(node).trips() == trips) {
+                throw e;
+            }
+            LOG.info("a large read at {}: ended by the circuit breaker", node.name());
+            return false;
         }
     }
 
