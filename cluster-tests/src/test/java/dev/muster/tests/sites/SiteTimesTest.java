@@ -140,7 +140,7 @@ final class SiteTimesTest {
         }
         AtomicReference<Child> mirror = new AtomicReference<>();
         measure("50,000 instances, with the start of the mirror", ofSeconds(30), () -> {
-            mirror.set(home.startMirror(file));
+            mirror.set(home.startLargeMirror(file));
             await().pollInterval(ofMillis(250))
                     .until(() -> copies().mapToInt(ServiceSummary::serving).sum() == 50_000);
         });
@@ -150,7 +150,7 @@ final class SiteTimesTest {
         long revision = home.cluster.node(1).status().position().revision();
         measure("their takeover by a new process", ofSeconds(30), () -> {
             mirror.get().stop();
-            home.startMirror(file);
+            home.startLargeMirror(file);
             await().pollInterval(ofMillis(250))
                     .until(() -> copies().allMatch(service -> service.revision() > revision));
         });

@@ -72,10 +72,22 @@ public final class TestSite implements AutoCloseable {
     }
 
     Child startMirror(Path file, String role) {
+        return startMirror(file, role, Release.current());
+    }
+
+    /**
+     * Starts a mirror with the heap, the garbage collector and the compiler that the launcher selects. With 50,000 copies,
+     * the smaller JVM of other tests spends half of its time in full collections.
+     */
+    Child startLargeMirror(Path file) {
+        return startMirror(file, "keeper", Release.withHeap(256).with("-XX:TieredStopAtLevel=1"));
+    }
+
+    private Child startMirror(Path file, String role, Release release) {
         Path token = newFile("token");
         succeed("access", "grant", role, role);
         succeed("access", "token", role, "--id", "t" + files, "--out", token.toString());
-        Child mirror = Release.startCurrent(
+        Child mirror = release.start(
                 cluster.folder(),
                 "mirror-" + files,
                 "dev.muster.cli.Main",
