@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -119,6 +120,7 @@ final class ClusterCommandsTest {
     }
 
     @Test
+    @Tag("integration")
     void folderThatItsNodeCouldNotMakeAgainIsSetAsideByTheNode() throws IOException {
         assumeTrue("root".equals(System.getProperty("user.name")), "only root can give a folder to another user");
         threeMembersWithout("b");
