@@ -2,8 +2,6 @@
 package dev.muster.client.internal;
 
 import dev.muster.client.MusterClient;
-import dev.muster.client.internal.connection.NodePool;
-import java.lang.reflect.Field;
 import java.util.List;
 
 /** Exposes the nodes that a client has discovered. They are not part of the client API. Stateless. */
@@ -12,17 +10,11 @@ public final class KnownNodes {
 
     /** Returns the endpoints that the client can use. */
     public static List<String> of(MusterClient client) {
-        return ((GrpcClient) client).nodes();
+        return ((GrpcClient) client).nodePool().addresses();
     }
 
     /** Returns the node to which a client that has not been used yet will connect. */
     public static String firstHome(MusterClient client) {
-        try {
-            Field pool = GrpcClient.class.getDeclaredField("nodePool");
-            pool.setAccessible(true);
-            return ((NodePool) pool.get(client)).home();
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError(e.getMessage(), e);
-        }
+        return ((GrpcClient) client).nodePool().home();
     }
 }

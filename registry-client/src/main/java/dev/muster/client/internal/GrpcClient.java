@@ -233,11 +233,6 @@ public final class GrpcClient implements MusterClient {
         });
     }
 
-    /** Returns the addresses of the nodes that this client may use. */
-    List<String> nodes() {
-        return nodePool().addresses();
-    }
-
     /** Asks for crash detection. Call it before anything opens the session. */
     public GrpcClient withCrashDetection() {
         loop.submit(() -> session().enableCrashDetection());
@@ -296,7 +291,7 @@ public final class GrpcClient implements MusterClient {
         return parts.connections();
     }
 
-    private NodePool nodePool() {
+    NodePool nodePool() {
         return connections().nodePool();
     }
 

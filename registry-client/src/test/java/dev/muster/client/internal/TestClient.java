@@ -104,7 +104,7 @@ public final class TestClient implements AutoCloseable {
 
     /** Returns the addresses of the nodes that the client may use. */
     public List<String> nodes() {
-        return ((GrpcClient) client).nodes();
+        return ((GrpcClient) client).nodePool().addresses();
     }
 
     /** Advances the clock until the client knows exactly these nodes. */
