@@ -225,6 +225,7 @@ final class ReplicaComponents {
                 groupCommit,
                 commits,
                 timeouts.congestion(),
+                followerReadiness::hasBeenReady,
                 new CongestedLeader(node, options.electionTimeoutMax(), timeouts.congestion(), System::nanoTime),
                 confirmations,
                 members,

@@ -12,6 +12,7 @@ import dev.muster.server.raft.timeout.CongestionDetector;
 import dev.muster.server.replica.Peer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 
@@ -26,6 +27,7 @@ public record LeaderChecks(
         GroupCommit groupCommit,
         CommitProgress commits,
         CongestionDetector congestion,
+        BooleanSupplier hasCaughtUp,
         CongestedLeader congestedLeader,
         LeaderConfirmations confirmations,
         MemberReplies members,
@@ -82,7 +84,9 @@ public record LeaderChecks(
     }
 
     private void shareCongestion() {
-        if (congestion.check(division.getInfo().getLeaderId() != null)) {
+        boolean hasEvidence = congestion.check(division.getInfo().getLeaderId() != null);
+        // A follower that catches up after its start gets long requests, and reads them slowly even on a fast link.
+        if (hasEvidence && (division.getInfo().isLeader() || hasCaughtUp.getAsBoolean())) {
             pings.tellOfCongestion();
         }
         String leader = leadership.current().leader();

@@ -35,6 +35,9 @@ public final class FollowerReadiness {
     @GuardedBy("this")
     private @Nullable ReceivedCommitIndex newestApplied;
 
+    @GuardedBy("this")
+    private boolean hasBeenReady;
+
     /**
      * Creates the readiness of a follower without contact with a leader.
      *
@@ -52,6 +55,11 @@ public final class FollowerReadiness {
     synchronized void onAppendRequest(long term, long commitIndex) {
         newest = new ReceivedCommitIndex(term, commitIndex, nanos.getAsLong());
         update();
+    }
+
+    /** Whether the follower has been ready at some time since the node started. */
+    public synchronized boolean hasBeenReady() {
+        return hasBeenReady;
     }
 
     /** The reason why the follower is not ready; empty if it is ready. */
@@ -91,6 +99,7 @@ public final class FollowerReadiness {
         } else if (oldestPending == null) {
             oldestPending = newest;
         }
+        hasBeenReady = hasBeenReady || isRecent(newestApplied);
     }
 
     private boolean isApplied(@Nullable ReceivedCommitIndex received) {

@@ -12,10 +12,12 @@
  *   <li>Two heartbeats in a row need 300 ms each, and no majority answers faster.
  * </ul>
  *
- * <p>The node that observes this tells all members. Until 10 s after the last evidence, or up to 40 s across an
- * election, their election timeouts are four times as long, also those of Ratis, and failed handshakes do not count as
- * a lost host. {@code ReplicaWatchdog} measures how long no majority has answered from the arrival of the last replies,
- * not from the sending of their requests. Reads and renewals still need replies to new requests.
+ * <p>The node that observes this tells all members, unless it is still catching up after its start: such a node reads
+ * slowly on any link, and its notice would delay each failover that follows a restart. Until 10 s after the last
+ * evidence, or up to 40 s across an election, the election timeouts of the members are four times as long, also those
+ * of Ratis, and failed handshakes do not count as a lost host. {@code ReplicaWatchdog} measures how long no majority
+ * has answered from the arrival of the last replies, not from the sending of their requests. Reads and renewals still
+ * need replies to new requests.
  *
  * <p>Meanwhile each follower sends 10 KB to the other followers every 4 s ({@code FollowerLinkSurvey}). If a majority
  * without the leader exchanges that within 150 ms, the follower offers to replace the leader. It then considers a

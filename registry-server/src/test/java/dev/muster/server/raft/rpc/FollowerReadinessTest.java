@@ -27,6 +27,23 @@ final class FollowerReadinessTest {
         assertThat(readiness.notReadyReason()).isEmpty();
     }
 
+    @Test
+    void followerHasBeenReadyFromItsFirstRecentCommitIndexOn() {
+        readiness.onAppendRequest(1, 3020);
+        millis += 3_000;
+        apply(1, 3020);
+        readiness.onAppendRequest(1, 4000);
+        assertThat(readiness.hasBeenReady()).as("with an outdated commit index").isFalse();
+
+        apply(1, 4000);
+        readiness.onAppendRequest(1, 4100);
+        assertThat(readiness.hasBeenReady()).isTrue();
+
+        millis += 7_000;
+        assertThat(readiness.notReadyReason()).isPresent();
+        assertThat(readiness.hasBeenReady()).isTrue();
+    }
+
     /** After a restart of all nodes, the new leader does not know yet which entries of its log are committed. */
     @Test
     void commitIndexOfALeaderThatCommittedNothingInItsTermDoesNotCount() {
