@@ -109,9 +109,19 @@ final class ArchitectureTest {
                     describe("it depends on real time, threads or chance", ArchitectureTest::isUnrepeatable));
 
     private static boolean isUnrepeatable(JavaAccess<?> access) {
+        return UNREPEATABLE.matcher(access.getTarget().getFullName()).find();
+    }
+
+    /** With two CPUs the common pool has one thread, which any other code in the process can block. */
+    @ArchTest
+    static final ArchRule asynchronousStepsNameTheirExecutor = noClasses()
+            .should()
+            .accessTargetWhere(describe("it runs in the common pool", ArchitectureTest::usesCommonPool));
+
+    private static boolean usesCommonPool(JavaAccess<?> access) {
         String target = access.getTarget().getFullName();
-        boolean commonPool = target.matches(".*\\.CompletableFuture\\.\\w+Async\\(.*") && !target.endsWith("Executor)");
-        return commonPool || UNREPEATABLE.matcher(target).find();
+        return target.matches(".*\\.Complet(ableFuture|ionStage)\\.(\\w+Async|delayedExecutor)\\(.*")
+                && !target.endsWith("Executor)");
     }
 
     @ArchTest

@@ -40,6 +40,7 @@
  *       have to go on while the disk hangs.
  *   <li>{@code muster-background} (1): {@code ReplicaWatchdog}, the durable mark, and the schedule of snapshots.
  *   <li>{@code muster-leader-probe}, {@code muster-ping} (1, and up to 64 on demand): failure detection.
+ *   <li>{@code muster-group-admin} (up to 16 on demand): gives member changes and leadership transfers to Ratis, which can block.
  *   <li>{@code muster-snapshot-writer} (1): writes a snapshot, and reads it back.
  * </ul>
  *

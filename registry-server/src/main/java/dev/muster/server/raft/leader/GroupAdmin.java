@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft.leader;
 
+import dev.muster.server.raft.background.BackgroundTasks;
 import dev.muster.server.raft.timeout.ElectionTimeouts;
 import dev.muster.server.raft.transport.PeerAddresses;
 import dev.muster.server.replica.Failures;
@@ -14,6 +15,9 @@ import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -36,6 +40,8 @@ public final class GroupAdmin {
     /** The minimum timeout of a leadership transfer. */
     public static final long TRANSFER_TIMEOUT_MILLIS = 1000;
 
+    private static final int MAX_THREADS = 16;
+
     private final RaftServer server;
     private final RaftServer.Division division;
     private final LeadershipTracker leadership;
@@ -44,6 +50,7 @@ public final class GroupAdmin {
     private final ElectionTimeouts timeouts;
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callIds = new AtomicLong();
+    private final Executor threads = newThreadPool();
 
     public GroupAdmin(
             RaftServer server,
@@ -58,6 +65,24 @@ public final class GroupAdmin {
         this.listeners = listeners;
         this.addresses = addresses;
         this.timeouts = timeouts;
+    }
+
+    /**
+     * Creates the pool for requests to Ratis. Idle threads end, so it needs no shutdown.
+     *
+     * <p>The common pool is no substitute, because a request can block until the process ends: a leader that was replaced closes Ratis
+     * while it holds the lock for which the request waits. With two CPUs, the common pool has only one thread.
+     */
+    private static Executor newThreadPool() {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                MAX_THREADS,
+                MAX_THREADS,
+                1,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                BackgroundTasks.daemonThreads("muster-group-admin"));
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
     public List<Peer> members() {
@@ -116,14 +141,17 @@ public final class GroupAdmin {
      * Sends the request on another thread. Ratis blocks the caller on a lock that it also holds while it writes to the
      * disk, and the caller may be a thread that reads the connections of clients.
      */
-    private static CompletableFuture<RaftClientReply> sendAsync(AdminRequest request) {
-        return CompletableFuture.completedFuture(request).thenComposeAsync(pending -> {
-            try {
-                return pending.send();
-            } catch (IOException e) {
-                return CompletableFuture.failedFuture(e);
-            }
-        });
+    private CompletableFuture<RaftClientReply> sendAsync(AdminRequest request) {
+        return CompletableFuture.completedFuture(request)
+                .thenComposeAsync(
+                        pending -> {
+                            try {
+                                return pending.send();
+                            } catch (IOException e) {
+                                return CompletableFuture.failedFuture(e);
+                            }
+                        },
+                        threads);
     }
 
     /**
@@ -146,7 +174,7 @@ public final class GroupAdmin {
         }
         long timeout = Math.max(TRANSFER_TIMEOUT_MILLIS, timeouts.max().toMillis() * 2);
         return tryEach(candidates, peer -> readiness.apply(peer).thenCompose(ready -> attempt(peer, timeout)))
-                .thenComposeAsync(done -> awaitOtherLeader());
+                .thenComposeAsync(done -> awaitOtherLeader(), threads);
     }
 
     /**
@@ -199,18 +227,22 @@ public final class GroupAdmin {
      * <p>Each further attempt runs on another thread than the one that reports the failure. Ratis reports it while it
      * holds a lock, and the next request would wait for a thread that needs this lock.
      */
-    static CompletableFuture<Void> tryEach(List<Peer> candidates, Function<Peer, CompletableFuture<Void>> attempt) {
+    CompletableFuture<Void> tryEach(List<Peer> candidates, Function<Peer, CompletableFuture<Void>> attempt) {
         List<Peer> others = candidates.subList(1, candidates.size());
-        return attempt.apply(candidates.get(0)).exceptionallyComposeAsync(failure -> {
-            Throwable cause = Failures.unwrap(failure);
-            CompletableFuture<Void> rest = others.isEmpty()
-                    ? CompletableFuture.failedFuture(ReplicaException.of(
-                            Reason.REASON_UNAVAILABLE, "no other node could take over: " + firstLine(cause)))
-                    : tryEach(others, attempt);
-            return isUnknownOutcome(cause)
-                    ? rest.exceptionallyCompose(later -> CompletableFuture.failedFuture(cause))
-                    : rest;
-        });
+        return attempt.apply(candidates.get(0))
+                .exceptionallyComposeAsync(
+                        failure -> {
+                            Throwable cause = Failures.unwrap(failure);
+                            CompletableFuture<Void> rest = others.isEmpty()
+                                    ? CompletableFuture.failedFuture(ReplicaException.of(
+                                            Reason.REASON_UNAVAILABLE,
+                                            "no other node could take over: " + firstLine(cause)))
+                                    : tryEach(others, attempt);
+                            return isUnknownOutcome(cause)
+                                    ? rest.exceptionallyCompose(later -> CompletableFuture.failedFuture(cause))
+                                    : rest;
+                        },
+                        threads);
     }
 
     private static boolean isUnknownOutcome(Throwable failure) {

@@ -43,7 +43,7 @@ final class GroupAdminTest {
     @Test
     void nextIsTriedOnAnotherThreadThanTheOneThatTellsOfTheFailure() throws Exception {
         BlockingQueue<Thread> threads = new LinkedBlockingQueue<>();
-        CompletableFuture<Void> done = GroupAdmin.tryEach(PEERS, peer -> {
+        CompletableFuture<Void> done = admin(Map.of()).tryEach(PEERS, peer -> {
             threads.add(Thread.currentThread());
             return attempt();
         });
@@ -57,7 +57,7 @@ final class GroupAdminTest {
 
     @Test
     void failsAsTheLastOneDoes() throws Exception {
-        CompletableFuture<Void> done = GroupAdmin.tryEach(PEERS, peer -> attempt());
+        CompletableFuture<Void> done = admin(Map.of()).tryEach(PEERS, peer -> attempt());
         for (int i = 0; i < PEERS.size(); i++) {
             next().completeExceptionally(new IllegalStateException("failure " + i));
         }
@@ -68,7 +68,7 @@ final class GroupAdminTest {
 
     @Test
     void attemptWithAnUnknownOutcomeDecidesTheError() throws Exception {
-        CompletableFuture<Void> done = GroupAdmin.tryEach(PEERS.subList(0, 2), peer -> attempt());
+        CompletableFuture<Void> done = admin(Map.of()).tryEach(PEERS.subList(0, 2), peer -> attempt());
 
         next().completeExceptionally(ReplicaException.of(Reason.REASON_UNKNOWN_OUTCOME, "n1 may still take over"));
         next().completeExceptionally(ReplicaException.of(Reason.REASON_UNAVAILABLE, "n2 lags"));
