@@ -27,7 +27,7 @@ import org.slf4j.bridge.SLF4JBridgeHandler;
  */
 final class NodeThreads extends ThreadGroup {
     /** The pools with these thread names work for the whole JVM, whichever node has caused their start. */
-    private static final List<String> SHARED_POOLS = List.of("grpc-", "ForkJoinPool.", "CompletableFutureDelay");
+    private static final List<String> SHARED_POOLS = List.of("grpc-", "ForkJoinPool.");
 
     static {
         SLF4JBridgeHandler.removeHandlersForRootLogger();
@@ -65,10 +65,10 @@ final class NodeThreads extends ThreadGroup {
         failures = null;
     }
 
-    /** Appends the stacks of the threads to the log. */
+    /** Appends the stacks of the threads to the log, and those of the shared pools, for which a node may be waiting. */
     void printStacks() {
         Thread.getAllStackTraces().forEach((thread, stack) -> {
-            if (of(thread) == this) {
+            if (of(thread) == this || isShared(thread)) {
                 append(Arrays.stream(stack)
                         .map(frame -> "\tat " + frame + "\n")
                         .collect(Collectors.joining("", '"' + thread.getName() + "\"\n", "\n"))
@@ -87,8 +87,12 @@ final class NodeThreads extends ThreadGroup {
         }
     }
 
+    private static boolean isShared(Thread thread) {
+        return SHARED_POOLS.stream().anyMatch(thread.getName()::startsWith);
+    }
+
     private static @Nullable NodeThreads of(Thread thread) {
-        if (SHARED_POOLS.stream().anyMatch(thread.getName()::startsWith)) {
+        if (isShared(thread)) {
             return null;
         }
         for (ThreadGroup group = thread.getThreadGroup(); group != null; group = group.getParent()) {
