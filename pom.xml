@@ -4,7 +4,7 @@
 
   <groupId>dev.muster</groupId>
   <artifactId>muster</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0</version>
   <packaging>pom</packaging>
   <name>Muster</name>
   <description>A replicated service registry: three nodes hold one list that no crash can lose.</description>

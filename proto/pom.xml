@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.muster</groupId>
     <artifactId>muster</artifactId>
-    <version>0.8.0</version>
+    <version>0.9.0</version>
   </parent>
 
   <artifactId>registry-proto</artifactId>

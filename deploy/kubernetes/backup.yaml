@@ -9,7 +9,7 @@ metadata:
   labels:
     app.kubernetes.io/name: muster
     app.kubernetes.io/instance: "muster"
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
 spec:
   serviceName: muster-backup
   replicas: 1
@@ -39,7 +39,7 @@ spec:
       shareProcessNamespace: true
       containers:
         - name: backup
-          image: muster:0.8.0
+          image: muster:0.9.0
           imagePullPolicy: IfNotPresent
           args:
             - backup
@@ -97,7 +97,7 @@ metadata:
   labels:
     app.kubernetes.io/name: muster
     app.kubernetes.io/instance: "muster"
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
 spec:
   secretName: muster-backup
   commonName: backup

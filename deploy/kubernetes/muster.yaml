@@ -8,7 +8,7 @@ metadata:
   labels:
     app.kubernetes.io/name: muster
     app.kubernetes.io/instance: "muster"
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
 data:
   # The settings of all nodes. The name of each node is that of its pod.
   muster.yaml: |
@@ -33,7 +33,7 @@ metadata:
   labels:
     app.kubernetes.io/name: muster
     app.kubernetes.io/instance: "muster"
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
 spec:
   clusterIP: None
   # Nodes have to find each other before they are ready.
@@ -53,7 +53,7 @@ metadata:
   labels:
     app.kubernetes.io/name: muster
     app.kubernetes.io/instance: "muster"
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
 spec:
   type: ClusterIP
   selector:
@@ -70,7 +70,7 @@ metadata:
   labels:
     app.kubernetes.io/name: muster
     app.kubernetes.io/instance: "muster"
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
 spec:
   maxUnavailable: 1
   selector:
@@ -84,7 +84,7 @@ metadata:
   labels:
     app.kubernetes.io/name: muster
     app.kubernetes.io/instance: "muster"
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
 spec:
   serviceName: muster
   replicas: 3
@@ -143,7 +143,7 @@ spec:
                 mv /run/settings/new /run/settings/muster.yaml
               fi
               while [[ -e /run/hold/$MUSTER_NODE ]]; do sleep 1; done
-          image: muster:0.8.0
+          image: muster:0.9.0
           imagePullPolicy: IfNotPresent
           env:
             - name: MUSTER_NODE
@@ -177,7 +177,7 @@ spec:
             - {name: tmp, mountPath: /tmp}
       containers:
         - name: muster
-          image: muster:0.8.0
+          image: muster:0.9.0
           imagePullPolicy: IfNotPresent
           env:
             - name: MUSTER_NODE

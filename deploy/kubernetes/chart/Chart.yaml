@@ -2,8 +2,8 @@ apiVersion: v2
 name: muster
 description: A replicated service registry with locks, unique numbers and an event log
 type: application
-version: 0.8.0
-appVersion: 0.8.0
+version: 0.9.0
+appVersion: 0.9.0
 kubeVersion: ">=1.25.0-0"
 home: https://muster.dev
 keywords: [service-discovery, registry, locks, raft]

@@ -5,7 +5,7 @@
   <!-- Without the top-level POM of this project as parent: only the programs decide about the versions of libraries. -->
   <groupId>dev.muster</groupId>
   <artifactId>platform-tests</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0</version>
   <packaging>pom</packaging>
   <name>Muster :: platform tests</name>
 
