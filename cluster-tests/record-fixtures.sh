@@ -17,6 +17,12 @@ if (($# != 0 && $# != 2)); then
   exit 3
 fi
 
+# Continues in a namespace with another host name, because locks, mirrors and backups store the name of their machine.
+if [[ $(uname -n) != localhost ]]; then
+  # shellcheck disable=SC2016 # The inner shell expands the arguments.
+  exec unshare --uts sh -c 'hostname localhost && exec bash "$0" "$@"' "$0" "$@"
+fi
+
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 home=$(realpath "${1:-$(echo "$here"/../deploy/target/muster-*/)}")
 recording=$here/src/test/resources/recording
@@ -28,8 +34,9 @@ endpoint=127.0.0.1:$port
 export MUSTER_ENDPOINTS=$endpoint MUSTER_TIMEOUT=60s
 # Without host names, the recorded data does not contain the name of this machine.
 export MUSTER_JAVA_OPTS=-Djdk.net.hosts.file=/dev/null
-processes=()
-trap 'kill -9 "${processes[@]}" 2>/dev/null || true; rm -rf "$work"' EXIT
+export MUSTER_DEPLOYER=alice
+# Kills only the programs that still run, because the process id of one that has ended may belong to another process by now.
+trap 'jobs -pr | xargs -r kill -9 || true; rm -rf "$work"' EXIT
 
 muster() {
   "$home/bin/muster" "$@"
@@ -57,7 +64,6 @@ await() {
 # Starts a program in the background. Its process id is in $!.
 start() {
   "$home/bin/muster" "$@" >>"$work/log" 2>&1 &
-  processes+=($!)
 }
 
 # Sends a signal to a process and waits for its end.
@@ -468,7 +474,7 @@ END
 # A keeper that was shut down, with a release of a manifest in each of the states earlier, current, withdrawn and failed.
 record_history() {
   local folder=$work/history version
-  local -x MUSTER_KEEPER_DATA=$folder/data
+  local -x MUSTER_KEEPER_DATA=$folder/data MUSTER_LABEL=nightly
   mkdir -p "$folder/manifests"
   echo '{kind: technical, argv: [/usr/bin/sleep, "1000"], trial: 1s}' >"$folder/manifests/job.yaml"
   chmod -R go-w "$folder"
@@ -491,7 +497,7 @@ record_history() {
   pack history keeper-history
 }
 
-# A node with a regular backup, and with a further backup that a new keyspace has caused.
+# A node with a regular backup, and with two further backups that a new keyspace and a new principal have caused.
 record_backup_after_change() {
   local folder=$work/changed
   mkdir -p "$folder/backups"
@@ -501,9 +507,68 @@ record_backup_after_change() {
   await compgen -G "$folder/backups/*.backup"
   muster keys create late --rate auto
   await compgen -G "$folder/backups/*.after-change.backup"
+  muster access grant late-reader operator
+  await has_two_backups_after_changes "$folder/backups"
+  answers changed backup-after-change <<<'access ls'
   end TERM "$program"
   end TERM "$node"
   pack changed backup-after-change
+}
+
+has_two_backups_after_changes() {
+  (($(compgen -G "$1/*.after-change.backup" | wc -l) == 2))
+}
+
+# A node with the units of a running keeper (host-1), of a lost one (host-2), and of one that an operator has forgotten (host-3).
+# Beside it is the note of a notifier that has announced their problems.
+record_units() {
+  local folder=$work/units manifests=$work/host-1/manifests job='{kind: technical, argv: [/bin/sleep, "1000"], trial: 1s}' host
+  mkdir -p "$folder" "$work"/host-{1,2,3}/manifests
+  start_node units/data
+  for host in host-2 host-3; do
+    echo "$job" >"$work/$host/manifests/job.yaml"
+    start_keeper "$host"
+    await muster ps job --host "$host"
+    sed -i s/1000/1001/ "$work/$host/manifests/job.yaml"
+    muster keeper apply --data "$work/$host/data"
+    muster keeper shutdown --data "$work/$host/data"
+  done
+  await muster hosts forget host-3
+  echo "$job" | tee "$manifests/changed.yaml" >"$manifests/stopped.yaml"
+  echo '{argv: [/bin/sleep, "1000"], register: {service: web, version: "1.4", endpoints: {http: {host: 127.0.0.1, port: 80}}}}' >"$manifests/web.yaml"
+  echo '{kind: technical, argv: [/bin/false], restart: {budget: 1}}' >"$manifests/failing.yaml"
+  echo '{nonsense: true}' >"$manifests/invalid.yaml"
+  start_keeper host-1
+  await muster ps stopped
+  await muster ps changed
+  muster keeper stop stopped --data "$work/host-1/data"
+  sed -i s/1000/1001/ "$manifests/changed.yaml"
+  start notify --command /bin/true
+  local notifier=$!
+  await prints unit-changed problems --write-out simple
+  await prints unit-gave-up problems --write-out simple
+  await save_note_with_two_incidents "$folder/note.json"
+  end TERM "$notifier"
+  answers units node-units <<'END'
+ps --host host-1
+ps
+problems
+END
+  end KILL "$node"
+  pack units node-units
+  # The keeper is shut down only now, so that the recorded node still has its lease.
+  start_node units/data
+  muster keeper shutdown --data "$work/host-1/data"
+  end KILL "$node"
+}
+
+start_keeper() {
+  chmod -R go-w "$work/$1"
+  start keeper run --manifests "$work/$1/manifests" --data "$work/$1/data" --host "$1" --lease 1h
+}
+
+save_note_with_two_incidents() {
+  run SharedNote "$endpoint" >"$1" && (($(grep -o '"cause"' "$1" | wc -l) == 2))
 }
 
 # The logs for the tests in registry-core. They are recorded with the code of this checkout.
@@ -548,6 +613,7 @@ record_keeper
 record_deployments
 record_history
 record_backup_after_change
+record_units
 record_restored_node
 record_restricted_node
 record_edges

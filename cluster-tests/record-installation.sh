@@ -4,8 +4,10 @@
 #
 #     cluster-tests/record-installation.sh DISTRIBUTION FOLDER
 #
-# The host alpha has the node and the backups, and delta only services. Both have had the versions 1 and 2 of the service web.
+# The host alpha has the node and the backups, and delta only services. Both have a notifier, and have had the versions 1 and 2 of
+# the service web, the second with secrets.
 # FOLDER gets an archive of each host without the programs of Muster, the users of each, and an archive of the operator's directory.
+# It also gets the JSON output of the commands for services, and the names of the variables that "deploy --verify" sets.
 # Certificates expire, and keys are secret, so each file with one contains only the name of its original in the directory tls.
 # The hosts are those of rack.sh, which needs root, sshd and systemd. The service needs /usr/bin/node.
 set -euo pipefail
@@ -48,19 +50,43 @@ start_host() {
   done
 }
 
+# The webhook ends with the rack.
+start_webhook() {
+  local end=$((SECONDS + 120))
+  inside setsid --fork java "$resources/../java/dev/muster/deploy/WebhookProgram.java" "$work/messages" </dev/null
+  until [[ -e $work/messages ]]; do
+    ((SECONDS < end))
+    sleep 0.2
+  done
+  echo http://10.77.0.254:8065/hooks/s3cret >"$work/webhook.url"
+}
+
 install_and_deploy() {
-  local version
-  inside "$home/bin/hosts.sh" setup alpha --services delta
+  inside "$home/bin/hosts.sh" setup alpha --services delta --notify "$work/webhook.url"
   as_operator keys create ticket
   as_operator keys next ticket --count 41
   mkdir web
   cp "$resources/deployed/web.mjs" web
+  echo "console.log('started');" >>web/web.mjs
   echo '{"name": "web", "main": "web.mjs"}' >web/package.json
   "$home/bin/muster" keeper init web | sed 's/^trial: .*/trial: 1s/' >web.yaml
-  for version in 1 2; do
-    printf %s "$version" >web/version
-    inside "$home/bin/hosts.sh" deploy web.yaml web alpha delta --keyspace ticket
-  done
+  printf 1 >web/version
+  MUSTER_DEPLOYER=alice inside "$home/bin/hosts.sh" deploy web.yaml web alpha delta --keyspace ticket
+  printf 2 >web/version
+  echo 'hosts: [alpha, delta]' >>web.yaml
+  MUSTER_DEPLOYER=bob inside "$home/bin/muster" deploy web.yaml web --label second --secrets - \
+    --verify "env | grep -o '^INSTANCE_[A-Z_]*' | sort >$work/variables" <<<PASSWORD=recorded-password
+  cp "$work/variables" "$into/verify-variables.txt"
+}
+
+# Each command is on a line that begins with "$", and its output follows. None of them changes a host.
+record_outputs() {
+  local command
+  for command in 'history web' 'logs web --hosts delta --lines 1' {'deploy web.yaml',restart,rollback,'undeploy --yes'}' web --dry-run'; do
+    echo "\$ muster $command"
+    # shellcheck disable=SC2086 # The command has several words.
+    inside "$home/bin/muster" $command --write-out json || (($? == 10))
+  done >"$into/outputs.txt"
 }
 
 as_operator() {
@@ -97,7 +123,9 @@ start_rack
 cd "$work/operator"
 start_host alpha
 start_host delta
+start_webhook
 install_and_deploy
+record_outputs
 stop_keeper delta
 stop_keeper alpha
 record_host alpha

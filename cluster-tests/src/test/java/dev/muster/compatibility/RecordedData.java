@@ -11,8 +11,12 @@ import com.google.gson.JsonObject;
 import dev.muster.backup.Restore;
 import dev.muster.cli.InProcessCli;
 import dev.muster.cli.output.InstanceView;
+import dev.muster.client.BackupNeeds;
+import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceView;
+import dev.muster.config.system.BackupNames;
+import dev.muster.config.system.SystemNames;
 import dev.muster.support.Child;
 import dev.muster.support.PortBlock;
 import java.io.IOException;
@@ -95,6 +99,10 @@ abstract class RecordedData {
         return releases().filter(release -> release.has(AFTER_CHANGE + ".zip"));
     }
 
+    Stream<Release> releasesWithBackupsAfterChangesOfAccess() {
+        return releases().filter(release -> release.has(AFTER_CHANGE + ".txt"));
+    }
+
     @ParameterizedTest
     @MethodSource("releases")
     void dataOfAKilledNode(Release release) throws IOException, InterruptedException {
@@ -123,14 +131,7 @@ abstract class RecordedData {
     @MethodSource("releasesWithBackupsAfterChanges")
     void backupAfterAChangeHasTheKeyspace(Release release) throws IOException, InterruptedException {
         Path files = release.unpack(AFTER_CHANGE, folder);
-        Path last;
-        try (Stream<Path> backups = Files.list(files.resolve("backups"))) {
-            last = backups.filter(file -> file.toString().endsWith(".backup"))
-                    .max(Path::compareTo)
-                    .orElseThrow();
-        }
-        assertThat(last.toString()).endsWith(".after-change.backup");
-        Restore.into(folder.resolve("restored"), last);
+        Restore.into(folder.resolve("restored"), backupsAfterChanges(files).getFirst());
         for (Path data : List.of(files.resolve("data"), folder.resolve("restored"))) {
             try (OpenedNode node = OpenedNode.open(data)) {
                 JsonObject keys =
@@ -139,6 +140,48 @@ abstract class RecordedData {
                         .extracting(keyspace -> text(keyspace, "keyspace"))
                         .containsExactly("late");
             }
+        }
+    }
+
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("releasesWithBackupsAfterChangesOfAccess")
+    void backupAfterAChangeHasTheAccess(Release release) throws IOException, InterruptedException {
+        Path files = release.unpack(AFTER_CHANGE, folder);
+        Restore.into(folder.resolve("restored"), backupsAfterChanges(files).getLast());
+        try (OpenedNode node = OpenedNode.open(folder.resolve("restored"))) {
+            assertSameAnswers(release.answers(AFTER_CHANGE), Answers.of(node.endpoint(), files), CHANGED_BY_RESTORE);
+        }
+    }
+
+    /** With another fingerprint, an upgraded node would warn that the backup lacks a change of access. */
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("releasesWithBackupsAfterChangesOfAccess")
+    void accessHasTheFingerprintOfItsBackup(Release release) throws IOException, InterruptedException {
+        try (OpenedNode node =
+                        OpenedNode.open(release.unpack(AFTER_CHANGE, folder).resolve("data"));
+                MusterClient client =
+                        MusterClient.builder().endpoints(node.endpoint()).connect()) {
+            BackupNeeds.Access access =
+                    client.cluster().backupNeeds().flatMap(BackupNeeds::access).orElseThrow();
+            LookupQuery backups = LookupQuery.of(BackupNames.SERVICE)
+                    .namespace(SystemNames.NAMESPACE)
+                    .withNotServing();
+
+            assertThat(client.lookup(backups).instances())
+                    .extracting(backup -> backup.metadata().get(BackupNames.ACCESS))
+                    .containsOnly(Long.toHexString(access.fingerprint()));
+        }
+    }
+
+    /** Returns the backups that changes have caused, the oldest first. Their names have to sort behind that of the regular one. */
+    private static List<Path> backupsAfterChanges(Path files) throws IOException {
+        try (Stream<Path> all = Files.list(files.resolve("backups"))) {
+            List<Path> later = all.filter(file -> file.toString().endsWith(".backup"))
+                    .sorted()
+                    .skip(1)
+                    .toList();
+            assertThat(later).isNotEmpty().allMatch(file -> file.toString().endsWith(".after-change.backup"));
+            return later;
         }
     }
 

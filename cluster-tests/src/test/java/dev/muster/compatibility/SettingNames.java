@@ -24,7 +24,8 @@ final class SettingNames {
             "muster server", "dev.muster.server.Main",
             "muster keeper run", "dev.muster.keeper.Main");
     private static final Pattern OPTION = Pattern.compile("(?m)^ *(--[a-z.-]+)");
-    private static final Pattern VARIABLE_IN_SCRIPT = Pattern.compile("\\$\\{([A-Z_]+):-");
+    /** Omits {@code REPLY}, in which the functions of the launcher return their results. */
+    private static final Pattern VARIABLE_IN_SCRIPT = Pattern.compile("\\$\\{(?!REPLY:)([A-Z_]+):-");
     /** Omits {@code MUSTER_V}, the prefix of internal variables with which a keeper changes the user. */
     private static final Pattern VARIABLE_IN_CLASS = Pattern.compile("(?<!_)(MUSTER_[A-Z][A-Z_]+)");
 

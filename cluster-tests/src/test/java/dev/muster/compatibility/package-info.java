@@ -24,7 +24,9 @@
  *       directories.
  *   <li>{@code RecordedServicesTest}: a node with applied files, results of checks, copies, locks of the lock service,
  *       and registrations of Consul.
- *   <li>{@code RecordedInstallationIT}: hosts with a deployed service, and the operator's directory, from 0.7.0 on.
+ *   <li>{@code RecordedUnitsTest}: the units that keepers have published, their problems, and the note of the notifiers, from 0.8.0 on.
+ *   <li>{@code RecordedInstallationIT}: hosts with a deployed service, and the operator's directory, from 0.7.0 on. From 0.8.0 on
+ *       also secrets, deployers, notifiers, and the output of the commands for services.
  *   <li>{@code DebianPackageIT}: paths of the Debian package.
  *   <li>{@code ReleasedProgramsTest}: programs that were compiled with the release.
  * </ul>

@@ -1,6 +1,7 @@
 argv: [/bin/sleep, "1000"]
 user: "USER_NAME"
 copies: 2
+hosts: [alpha, root@delta]
 before: [/bin/true]
 environment-file: FOLDER/every-key/worker.env
 overlap: false

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import dev.muster.support.Child.Result;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -33,11 +38,13 @@ final class RecordedInstallationIT {
     private static final Path RELEASES =
             Path.of("../cluster-tests/src/test/resources/compatibility").toAbsolutePath();
     private static final Map<String, String> HOSTS = Map.of("alpha", "10.77.0.1", "delta", "10.77.0.4");
+    private static final Pattern TEXT_FOR_PEOPLE = Pattern.compile(".*\\.(plan|line|cause)");
 
     @TempDir
     private Path folder;
 
     private Rack rack;
+    private Process webhook;
 
     static List<String> releases() throws IOException {
         try (Stream<Path> releases = Files.list(RELEASES)) {
@@ -50,6 +57,10 @@ final class RecordedInstallationIT {
 
     @AfterEach
     void switchAllOff() throws Exception {
+        if (webhook != null) {
+            webhook.descendants().forEach(ProcessHandle::destroyForcibly);
+            webhook.destroyForcibly();
+        }
         if (rack != null) {
             rack.switchOff();
         }
@@ -78,12 +89,104 @@ final class RecordedInstallationIT {
         assertThat(operate("muster keys next ticket --cert tls/web.pem --key tls/web-key.pem --write-out simple"))
                 .as("the service keeps its keyspace")
                 .containsPattern("\\b42\\b");
+        // Recordings from 0.8.0 on have this file, and also secrets, deployers and notifiers.
+        boolean hasServiceCommands = Files.exists(recorded.resolve("outputs.txt"));
+        if (hasServiceCommands) {
+            assertWebHasItsSecret();
+            keepersPublishTheDeployerAndTheNotifiers();
+            notifiersReachTheirWebhook();
+            commandsForServicesAnswerAsRecorded(recorded);
+        }
 
         operate("hosts.sh rollback web alpha delta");
         assertThat(answersOfWeb()).containsExactly("1", "1");
         operate("printf 3 >web/version; hosts.sh deploy web.yaml web alpha delta");
         assertThat(answersOfWeb()).containsExactly("3", "3");
+        if (hasServiceCommands) {
+            assertWebHasItsSecret();
+            verificationGetsTheRecordedVariables(recorded);
+        }
         renewalFollowsTheNotesInTls();
+    }
+
+    private void assertWebHasItsSecret() throws Exception {
+        for (String host : HOSTS.keySet()) {
+            assertThat(rack.succeeds(host, "tr '\\0' '\\n' </proc/$(pgrep -n -u muster-web node)/environ")
+                            .lines())
+                    .as(host)
+                    .contains("PASSWORD=recorded-password");
+        }
+    }
+
+    private void keepersPublishTheDeployerAndTheNotifiers() {
+        await().atMost(RackCluster.SOON).pollInterval(Duration.ofSeconds(2)).untilAsserted(() -> {
+            String units = operate("muster ps --write-out simple");
+            for (String host : HOSTS.keySet()) {
+                assertThat(units)
+                        .contains(host + "\tregistry-notifier\tok")
+                        .containsPattern(host + "\tweb\tok\t.*\tbob\t");
+            }
+        });
+    }
+
+    private void notifiersReachTheirWebhook() throws Exception {
+        Path messages = folder.resolve("messages");
+        webhook = rack.program(WebhookProgram.class, messages.toString()).start();
+        await("the webhook").atMost(RackCluster.SOON).until(() -> Files.exists(messages));
+
+        for (String host : HOSTS.keySet()) {
+            rack.succeeds(
+                    host,
+                    "runuser -u muster_notifier -- /opt/muster/bin/muster notify --test --url-file /etc/muster/notifier-url");
+        }
+
+        assertThat(Files.readAllLines(messages))
+                .filteredOn(message -> message.contains("test message"))
+                .hasSameSizeAs(HOSTS.keySet());
+    }
+
+    private void commandsForServicesAnswerAsRecorded(Path recorded) throws Exception {
+        String[] parts = Files.readString(recorded.resolve("outputs.txt")).split("(?m)^\\$ ", -1);
+        for (String part : List.of(parts).subList(1, parts.length)) {
+            String[] commandAndOutput = part.split("\n", 2);
+            operate(commandAndOutput[0] + " --write-out json >answer.json || test $? = 10");
+            assertKept(
+                    commandAndOutput[0] + ": ",
+                    JsonParser.parseString(commandAndOutput[1]),
+                    JsonParser.parseString(Files.readString(folder.resolve("answer.json"))));
+        }
+    }
+
+    /** Checks that each recorded field has its value. Further fields are allowed, and texts for people may differ. */
+    private static void assertKept(String path, JsonElement recorded, JsonElement now) {
+        assertThat(now).as(path).hasSameClassAs(recorded);
+        if (TEXT_FOR_PEOPLE.matcher(path).matches()) {
+            return;
+        }
+        switch (recorded) {
+            case JsonObject fields ->
+                fields.asMap()
+                        .forEach((name, value) -> assertKept(
+                                path + "." + name, value, now.getAsJsonObject().get(name)));
+            case JsonArray items -> {
+                assertThat(now.getAsJsonArray().asList()).as(path).hasSize(items.size());
+                for (int i = 0; i < items.size(); i++) {
+                    assertKept(
+                            path + "[" + i + "]",
+                            items.get(i),
+                            now.getAsJsonArray().get(i));
+                }
+            }
+            default -> assertThat(now).as(path).isEqualTo(recorded);
+        }
+    }
+
+    private void verificationGetsTheRecordedVariables(Path recorded) throws Exception {
+        operate("printf 4 >web/version; muster deploy web.yaml web --verify 'env | cut -d= -f1 >variables'");
+
+        assertThat(answersOfWeb()).containsExactly("4", "4");
+        assertThat(Files.readAllLines(folder.resolve("variables")))
+                .containsAll(Files.readAllLines(recorded.resolve("verify-variables.txt")));
     }
 
     /** Issues new certificates with the recorded names. The other files of {@code tls} are the recorded ones. */
