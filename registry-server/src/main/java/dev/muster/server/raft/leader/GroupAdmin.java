@@ -17,10 +17,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeer;
@@ -40,6 +43,9 @@ public final class GroupAdmin {
     /** The minimum timeout of a leadership transfer. */
     public static final long TRANSFER_TIMEOUT_MILLIS = 1000;
 
+    /** The maximum number of changes of members and transfers that have not ended. Each has at most one task in the pool. */
+    private static final int MAX_OPEN_REQUESTS = 64;
+
     private static final int MAX_THREADS = 16;
 
     private final RaftServer server;
@@ -51,6 +57,8 @@ public final class GroupAdmin {
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callIds = new AtomicLong();
     private final Executor threads = newThreadPool();
+    private final Semaphore openRequests = new Semaphore(MAX_OPEN_REQUESTS);
+    private final AtomicBoolean isSteppingDown = new AtomicBoolean();
 
     public GroupAdmin(
             RaftServer server,
@@ -94,9 +102,29 @@ public final class GroupAdmin {
 
     /** Replaces the members if they still are {@code expected}. Completes when the change is committed. */
     public CompletableFuture<Void> changeMembers(List<Peer> expected, List<Peer> target) {
+        return admit(() -> setConfiguration(expected, target));
+    }
+
+    /**
+     * Starts the request if this node leads and has room for it. The bound is here and not in the pool, whose rejection
+     * of a later task would report a request as failed that Ratis may have executed.
+     */
+    private CompletableFuture<Void> admit(Supplier<CompletableFuture<Void>> request) {
         if (!leadership.current().leads()) {
             return CompletableFuture.failedFuture(leadership.notLeaderError());
         }
+        if (!openRequests.tryAcquire()) {
+            return CompletableFuture.failedFuture(ReplicaException.of(
+                    Reason.REASON_UNAVAILABLE,
+                    "the leader has " + MAX_OPEN_REQUESTS + " unfinished changes of members or of the leader, and takes"
+                            + " no further one; check its disk with 'muster status', and try again"));
+        }
+        return CompletableFuture.completedFuture(request)
+                .thenCompose(Supplier::get)
+                .whenComplete((done, failure) -> openRequests.release());
+    }
+
+    private CompletableFuture<Void> setConfiguration(List<Peer> expected, List<Peer> target) {
         SetConfigurationRequest request = new SetConfigurationRequest(
                 clientId,
                 server.getId(),
@@ -161,9 +189,11 @@ public final class GroupAdmin {
      *     or lags, because Ratis refuses writes during each attempt, and clients retry a failed transfer
      */
     CompletableFuture<Void> transferTo(List<String> successors, Function<Peer, CompletableFuture<Void>> readiness) {
-        if (!leadership.current().leads()) {
-            return CompletableFuture.failedFuture(leadership.notLeaderError());
-        }
+        return admit(() -> transferToFirst(successors, readiness));
+    }
+
+    private CompletableFuture<Void> transferToFirst(
+            List<String> successors, Function<Peer, CompletableFuture<Void>> readiness) {
         List<Peer> members = members();
         List<Peer> candidates = successors.stream()
                 .flatMap(name -> members.stream().filter(peer -> peer.node().equals(name)))
@@ -193,14 +223,18 @@ public final class GroupAdmin {
                                                 + " ms, but may still do so; see 'muster status'")));
     }
 
-    /** Gives up leadership without a designated successor. */
+    /** Gives up leadership without a designated successor. Does nothing while an earlier call has not ended. */
     void stepDown() {
-        transfer(null, TRANSFER_TIMEOUT_MILLIS).exceptionally(e -> {
-            LOG.warn(
-                    "stepping down failed and will be tried again: {}",
-                    Failures.unwrap(e).toString());
-            return null;
-        });
+        if (isSteppingDown.compareAndSet(false, true)) {
+            var unused = transfer(null, TRANSFER_TIMEOUT_MILLIS).whenComplete((done, failure) -> {
+                isSteppingDown.set(false);
+                if (failure != null) {
+                    LOG.warn(
+                            "stepping down failed and will be tried again: {}",
+                            Failures.unwrap(failure).toString());
+                }
+            });
+        }
     }
 
     private CompletableFuture<Void> awaitOtherLeader() {

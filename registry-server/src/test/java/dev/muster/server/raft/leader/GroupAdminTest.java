@@ -3,6 +3,7 @@ package dev.muster.server.raft.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.muster.internal.v1.Genesis;
 import dev.muster.server.Hang;
@@ -97,6 +98,27 @@ final class GroupAdminTest {
                 .setSuccess()
                 .build());
         taken.get(Hang.SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** The watchdog repeats a step-down many times a second, also while Ratis keeps its lock. */
+    @Test
+    void stepDownIsRepeatedOnlyAfterTheEarlierOneHasEnded() throws Exception {
+        GroupAdmin admin = admin(Map.of("transferLeadershipAsync", arguments -> {
+            Object reply = attempt();
+            return reply;
+        }));
+        admin.stepDown();
+        CompletableFuture<Void> first = next();
+        for (int i = 0; i < 1000; i++) {
+            admin.stepDown();
+        }
+        assertThat(attempts).isEmpty();
+
+        first.completeExceptionally(new IllegalStateException("timeout"));
+        await().until(() -> {
+            admin.stepDown();
+            return !attempts.isEmpty();
+        });
     }
 
     /**
