@@ -206,10 +206,11 @@ public final class RaftReplica implements Replica {
 
     @Override
     public CompletableFuture<Void> confirmLeadership() {
-        if (!leadership().leads()) {
+        Leadership now = leadership();
+        if (!now.leads()) {
             return CompletableFuture.failedFuture(parts.leadership.notLeaderError());
         }
-        CompletableFuture<Void> barrier = parts.confirmations.barrier();
+        CompletableFuture<Void> barrier = parts.confirmations.barrier(now.term());
         parts.checks.checkSoon();
         return barrier;
     }

@@ -196,12 +196,15 @@ public final class LeaderConfirmations {
         return reply.getResult() != AppendResult.NOT_LEADER && reply.getTerm() == requestTerm && requestTerm == term;
     }
 
-    /** Completes when a majority has confirmed the leadership of this node after this call. */
-    public CompletableFuture<Void> barrier() {
+    /**
+     * Completes when a majority has confirmed the leadership of this node in this term after this call. A later term does
+     * not count, because the node may not have applied the writes of the leaders in between.
+     */
+    public CompletableFuture<Void> barrier(long ledTerm) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         boolean startsRound;
         synchronized (this) {
-            if (term < 0) {
+            if (term != ledTerm) {
                 done.completeExceptionally(endError != null ? endError : notLeaderError);
                 return done;
             }

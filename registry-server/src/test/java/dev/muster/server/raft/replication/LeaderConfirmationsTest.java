@@ -36,7 +36,7 @@ final class LeaderConfirmationsTest {
 
     @Test
     void barrierEndsWhenAMajorityConfirmedARequestMadeAfterItBegan() {
-        CompletableFuture<Void> barrier = contact.barrier();
+        CompletableFuture<Void> barrier = contact.barrier(TERM);
         assertThat(barrier).isNotDone();
         reply(TWO, request(), AppendResult.SUCCESS, TERM);
         assertThat(barrier).isCompleted();
@@ -45,28 +45,28 @@ final class LeaderConfirmationsTest {
     @Test
     void replyToAnEarlierRequestConfirmsNothing() {
         LeaderConfirmations.Ticket early = request();
-        CompletableFuture<Void> barrier = contact.barrier();
+        CompletableFuture<Void> barrier = contact.barrier(TERM);
         reply(TWO, early, AppendResult.SUCCESS, TERM);
         assertThat(barrier).isNotDone();
     }
 
     @Test
     void notLeaderReplyConfirmsNothing() {
-        CompletableFuture<Void> barrier = contact.barrier();
+        CompletableFuture<Void> barrier = contact.barrier(TERM);
         reply(TWO, request(), AppendResult.NOT_LEADER, TERM);
         assertThat(barrier).isNotDone();
     }
 
     @Test
     void replyOfAnotherTermConfirmsNothing() {
-        CompletableFuture<Void> barrier = contact.barrier();
+        CompletableFuture<Void> barrier = contact.barrier(TERM);
         reply(TWO, request(), AppendResult.SUCCESS, TERM + 1);
         assertThat(barrier).isNotDone();
     }
 
     @Test
     void inconsistencyReplyConfirmsBecauseTheFollowerStillFollows() {
-        CompletableFuture<Void> barrier = contact.barrier();
+        CompletableFuture<Void> barrier = contact.barrier(TERM);
         reply(TWO, request(), AppendResult.INCONSISTENCY, TERM);
         assertThat(barrier).isCompleted();
     }
@@ -74,7 +74,7 @@ final class LeaderConfirmationsTest {
     @Test
     void jointConfigurationNeedsBothMajorities() {
         configuration = new Configuration(List.of("n1", "n2", "n4"), List.of("n1", "n3", "n5"));
-        CompletableFuture<Void> barrier = contact.barrier();
+        CompletableFuture<Void> barrier = contact.barrier(TERM);
         reply(TWO, request(), AppendResult.SUCCESS, TERM);
         assertThat(barrier).isNotDone();
         reply(THREE, request(), AppendResult.SUCCESS, TERM);
@@ -83,10 +83,10 @@ final class LeaderConfirmationsTest {
 
     @Test
     void endOfLeadershipFailsWhoeverWaitsAndWhoeverComes() {
-        CompletableFuture<Void> waiting = contact.barrier();
+        CompletableFuture<Void> waiting = contact.barrier(TERM);
         contact.endTerm(TERM, notLeading);
         assertThat(waiting).isCompletedExceptionally();
-        assertThat(contact.barrier()).isCompletedExceptionally();
+        assertThat(contact.barrier(TERM)).isCompletedExceptionally();
     }
 
     @Test
@@ -94,7 +94,7 @@ final class LeaderConfirmationsTest {
         LeaderConfirmations.Ticket old = request();
         contact.endTerm(TERM, notLeading);
         contact.beginTerm(TERM + 1);
-        CompletableFuture<Void> barrier = contact.barrier();
+        CompletableFuture<Void> barrier = contact.barrier(TERM + 1);
         reply(TWO, old, AppendResult.SUCCESS, TERM);
         assertThat(barrier).isNotDone();
     }
@@ -105,16 +105,17 @@ final class LeaderConfirmationsTest {
         contact.endTerm(TERM, notLeading);
         contact.beginTerm(TERM + 1);
 
-        CompletableFuture<Void> barrier = contact.barrier();
+        CompletableFuture<Void> barrier = contact.barrier(TERM + 1);
         contact.onReply(TWO, request(), TERM + 1, success(TERM + 1));
         assertThat(barrier).isCompleted();
     }
 
     @Test
     void barrierOfAnEarlierTermFailsWhenTheNextOneBegins() {
-        CompletableFuture<Void> barrier = contact.barrier();
+        CompletableFuture<Void> barrier = contact.barrier(TERM);
         contact.beginTerm(TERM + 2);
         assertThat(barrier).isCompletedExceptionally();
+        assertThat(contact.barrier(TERM)).isCompletedExceptionally();
     }
 
     @Test
@@ -122,7 +123,7 @@ final class LeaderConfirmationsTest {
         configuration = new Configuration(List.of("n1"), List.of());
         contact.endTerm(TERM + 1, notLeading);
         contact.beginTerm(TERM + 1);
-        assertThat(contact.barrier()).isCompletedExceptionally();
+        assertThat(contact.barrier(TERM + 1)).isCompletedExceptionally();
     }
 
     private static AppendEntriesReplyProto success(long term) {
@@ -135,7 +136,7 @@ final class LeaderConfirmationsTest {
     @Test
     void singleNodeIsItsOwnMajority() {
         configuration = new Configuration(List.of("n1"), List.of());
-        assertThat(contact.barrier()).isCompleted();
+        assertThat(contact.barrier(TERM)).isCompleted();
         nanos += Duration.ofSeconds(10).toNanos();
         assertThat(contact.unconfirmedNanos()).isZero();
     }
@@ -162,22 +163,22 @@ final class LeaderConfirmationsTest {
     @Test
     void barrierAsksOnlyTheFollowerThatConfirmedFirst() {
         List<RaftPeerId> asked = recordRequests();
-        var unusedFirst = contact.barrier();
+        var unusedFirst = contact.barrier(TERM);
         assertThat(asked).containsExactly(TWO, THREE);
         reply(THREE, request(), AppendResult.SUCCESS, TERM);
         reply(TWO, request(), AppendResult.SUCCESS, TERM);
         asked.clear();
 
-        assertThat(contact.barrier()).isNotDone();
+        assertThat(contact.barrier(TERM)).isNotDone();
         assertThat(asked).containsExactly(THREE);
     }
 
     @Test
     void hangingFollowerDelaysOneRoundOfBarriers() {
         List<RaftPeerId> asked = recordRequests();
-        var unusedFirst = contact.barrier();
+        var unusedFirst = contact.barrier(TERM);
         reply(THREE, request(), AppendResult.SUCCESS, TERM);
-        CompletableFuture<Void> delayed = contact.barrier();
+        CompletableFuture<Void> delayed = contact.barrier(TERM);
         asked.clear();
 
         contact.retryRound();
@@ -186,7 +187,7 @@ final class LeaderConfirmationsTest {
         assertThat(delayed).isCompleted();
         asked.clear();
 
-        var unusedNext = contact.barrier();
+        var unusedNext = contact.barrier(TERM);
         assertThat(asked).containsExactly(TWO);
     }
 
