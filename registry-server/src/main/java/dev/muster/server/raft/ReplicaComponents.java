@@ -16,6 +16,7 @@ import dev.muster.server.raft.election.ElectionTurns;
 import dev.muster.server.raft.election.LeaderLivenessProbe;
 import dev.muster.server.raft.election.PeerObservationExchange;
 import dev.muster.server.raft.election.SilentLeaderDetector;
+import dev.muster.server.raft.election.VoteTally;
 import dev.muster.server.raft.gossip.MemberGossip;
 import dev.muster.server.raft.leader.CongestedLeader;
 import dev.muster.server.raft.leader.GroupAdmin;
@@ -132,6 +133,7 @@ final class ReplicaComponents {
     private final PeerAddresses addresses;
     private final PeerConnector connector;
     private final ElectionTurns turns;
+    private final VoteTally tally = new VoteTally();
     private final FailoverTimings failoverTimings = new FailoverTimings(System::nanoTime);
     private final EntryVerifier verifier = new EntryVerifier();
     private final RaftServer server;
@@ -155,7 +157,7 @@ final class ReplicaComponents {
                 new ElectionTimeouts(options.electionTimeoutMin(), options.electionTimeoutMax(), System::nanoTime);
 
         HeapShortage heapShortage = new HeapShortage(Runtime.getRuntime().maxMemory(), LOG::warn);
-        ReplicaFiles.Opened opened = ReplicaFiles.open(folder, groupId, heapShortage::check);
+        ReplicaFiles.Opened opened = ReplicaFiles.open(folder, groupId, heapShortage::check, fatal);
         this.files = opened.files();
         this.tasks = new BackgroundTasks(fatal);
         this.checks = new CheckTimer(
@@ -176,7 +178,17 @@ final class ReplicaComponents {
                 damagedCopies,
                 fatal,
                 metrics,
-                new StateMachineEvents(listeners, waiters, leadership, checks, heapShortage, files, tasks, fatal));
+                new StateMachineEvents(
+                        listeners,
+                        waiters,
+                        leadership,
+                        this::division,
+                        tally,
+                        checks,
+                        heapShortage,
+                        files,
+                        tasks,
+                        fatal));
         this.confirmations = new LeaderConfirmations(
                 selfId, () -> division().getRaftConf(), System::nanoTime, leadership.notLeaderError());
         this.groupCommit = new GroupCommit(
@@ -247,11 +259,12 @@ final class ReplicaComponents {
                 .setProperties(RatisProperties.create(files.folder(), options))
                 .setParameters(PeerRpcType.parameters(new PeerRpcType.Components(
                         turns,
+                        tally,
                         timeouts,
                         PeerLinkFactory.parseAddress(config.listenAddress()),
                         confirmations,
                         PeerLinkFactory.create(timeouts, addresses, connector),
-                        files.newVoteStore(),
+                        files.votes(),
                         failoverTimings,
                         followerReadiness,
                         new SnapshotReceiver(files.snapshots(), fatal),
@@ -305,7 +318,7 @@ final class ReplicaComponents {
             tasks.repeat(
                     GROUP_CHECK_INTERVAL_MILLIS,
                     "the check of the Raft group",
-                    () -> watchdog.checkGroupIsOpen(removal));
+                    () -> watchdog.checkGroupIsOpen(removal, files::checkWritable));
             tasks.repeatWithoutDisk(PING_INTERVAL_MILLIS, "the pings of the other members", pings::run);
         } catch (IOException | RuntimeException e) {
             server.close();

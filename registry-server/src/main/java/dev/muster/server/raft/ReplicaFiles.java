@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft;
 
+import dev.muster.files.DurableFile;
 import dev.muster.server.raft.preflight.MembersCopy;
 import dev.muster.server.raft.preflight.MetadataPreflight;
 import dev.muster.server.raft.preflight.StoragePreflight;
@@ -11,6 +12,7 @@ import dev.muster.server.raft.snapshot.SnapshotStore;
 import dev.muster.server.replica.StateAtLogPosition;
 import dev.muster.server.storage.DataFolder;
 import dev.muster.server.storage.DurableMark;
+import dev.muster.server.task.Fatal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +21,8 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.MusterMetadataFile;
+import org.apache.ratis.server.storage.RaftStorage;
 
 /** The files of a replica beside the log of Ratis. They are checked, and repaired, before Ratis starts. Thread-safe. */
 final class ReplicaFiles {
@@ -26,6 +30,7 @@ final class ReplicaFiles {
     private final Path groupFolder;
     private final DurableMark durableMark;
     private final MembersCopy membersCopy;
+    private final VoteStore votes;
     private final SnapshotStore snapshots;
     private final List<String> repairs;
     private final long termAtStart;
@@ -41,13 +46,15 @@ final class ReplicaFiles {
             RaftGroupId group,
             DurableMark durableMark,
             SnapshotStore snapshots,
-            List<String> repairs)
+            List<String> repairs,
+            Fatal fatal)
             throws IOException {
         this.folder = folder;
         this.groupFolder =
                 folder.raftFolder().resolve(group.getUuid().toString()).resolve("current");
         this.durableMark = durableMark;
         this.membersCopy = new MembersCopy(folder.membersCopyFile());
+        this.votes = new VoteStore(groupFolder.resolve(VoteStore.RATIS_FILE), folder.voteCopyFile(), fatal);
         this.snapshots = snapshots;
         this.repairs = repairs;
         this.termAtStart = storedTerm(groupFolder.resolve(VoteStore.RATIS_FILE));
@@ -57,7 +64,8 @@ final class ReplicaFiles {
      * Opens and checks the files. {@code expectedBytes} receives the estimated size of the stored state before it is
      * loaded.
      */
-    static Opened open(DataFolder folder, RaftGroupId group, LongConsumer expectedBytes) throws IOException {
+    static Opened open(DataFolder folder, RaftGroupId group, LongConsumer expectedBytes, Fatal fatal)
+            throws IOException {
         DurableMark durableMark = DurableMark.open(folder.durableMarkFile());
         RestoreBootstrap.installBackup(folder);
         SnapshotStore snapshots = new SnapshotStore(folder);
@@ -67,7 +75,7 @@ final class ReplicaFiles {
                 folder,
                 durableMark.index(),
                 stored.map(StateAtLogPosition::index).orElse(-1L));
-        return new Opened(new ReplicaFiles(folder, group, durableMark, snapshots, repairs), stored);
+        return new Opened(new ReplicaFiles(folder, group, durableMark, snapshots, repairs, fatal), stored);
     }
 
     /**
@@ -101,8 +109,21 @@ final class ReplicaFiles {
         return termAtStart;
     }
 
-    VoteStore newVoteStore() {
-        return new VoteStore(groupFolder.resolve(VoteStore.RATIS_FILE), folder.voteCopyFile());
+    VoteStore votes() {
+        return votes;
+    }
+
+    /** Takes over the vote file, which Ratis has just read or created. */
+    void openVotes(RaftStorage storage) throws IOException {
+        votes.open();
+        MusterMetadataFile.install(storage, votes);
+    }
+
+    /** Fails if the disk takes no new file, for example because it is full. */
+    void checkWritable() throws IOException {
+        Path probe = folder.tmpFolder().resolve("probe");
+        DurableFile.replace(probe, new byte[1]);
+        Files.delete(probe);
     }
 
     void copyMembers() throws IOException {

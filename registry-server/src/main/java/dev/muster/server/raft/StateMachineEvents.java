@@ -6,6 +6,7 @@ import dev.muster.core.event.EventRecord;
 import dev.muster.server.memory.HeapShortage;
 import dev.muster.server.raft.background.BackgroundTasks;
 import dev.muster.server.raft.background.CheckTimer;
+import dev.muster.server.raft.election.VoteTally;
 import dev.muster.server.raft.leader.LeadershipTracker;
 import dev.muster.server.raft.state.RegistryStateMachine;
 import dev.muster.server.raft.state.StateWaiters;
@@ -14,18 +15,28 @@ import dev.muster.server.replica.ReplicaListeners;
 import dev.muster.server.task.Fatal;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Supplier;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorage;
 
 /** Passes what the state machine observes to the components that react. Runs on threads of Ratis, and does not wait for other threads. */
 record StateMachineEvents(
         ReplicaListeners listeners,
         StateWaiters waiters,
         LeadershipTracker leadership,
+        Supplier<RaftServer.Division> division,
+        VoteTally tally,
         CheckTimer checks,
         HeapShortage heapShortage,
         ReplicaFiles files,
         BackgroundTasks tasks,
         Fatal fatal)
         implements RegistryStateMachine.Listener {
+    @Override
+    public void onStorageOpened(RaftStorage storage) throws IOException {
+        files.openVotes(storage);
+    }
+
     @Override
     public void onEntry(AppliedEntry entry) {
         listeners.onEntry(entry);
@@ -47,6 +58,16 @@ record StateMachineEvents(
         heapShortage.check(state.estimatedBytes());
         waiters.onState(state);
         listeners.onApplied(state);
+    }
+
+    @Override
+    public void onElected() {
+        RaftServer.Division self = division.get();
+        long term = self.getInfo().getCurrentTerm();
+        if (!tally.hasWon(self.getId(), term, self.getRaftConf())) {
+            String problem = "Ratis has made this node the leader of term " + term + ", which it has not won";
+            fatal.end(Fatal.Cause.DEFECT, problem, new IllegalStateException(problem));
+        }
     }
 
     @Override

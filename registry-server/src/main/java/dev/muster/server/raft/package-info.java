@@ -26,6 +26,8 @@
  *       {@code FailoverTimesTest#leaderIsolatedUnderSteadyWritesStepsDownWithinTwoSeconds}.
  *   <li>Ratis can close its group while the process runs on. Workaround: {@code ReplicaWatchdog} ends the process.
  *       Test: {@code RaftReplicaTest#leaderThatRemovesItselfEndsAsARemovedNode}.
+ *   <li>Ratis can deadlock while it closes its group. Workaround: {@code ReplicaWatchdog} ends the process. Test:
+ *       {@code ReplicaWatchdogTest#groupThatNeverFinishesClosingEndsTheProcess}.
  *   <li>Ratis fixes its election timeouts at the start. Workaround: {@code LiveTimeouts}, by reflection. Test:
  *       {@code LiveTimeoutsTest#ratisFollowsTimeoutsThatChange}.
  *   <li>Ratis steps down after a pause that the followers tolerate. Workaround: {@code PauseTolerance}, by reflection.
@@ -91,7 +93,9 @@
  *       {@code StoragePreflightTest#theUncheckedCopyOfTheFoundersIsDeleted}.
  *   <li>Ratis has no checksum for votes. Workaround: {@code MetadataPreflight} compares with a copy. Test:
  *       {@code StoragePreflightTest#damagedVotesAreRefusedUnlessTheyForgetNothing}.
- *   <li>Ratis has none for members, and truncates their file on a full disk. Workaround: {@code MembersCopy}. Test:
+ *   <li>Ratis goes on after a failed write of a vote. Workaround: {@code VoteStore} ends the process. Test:
+ *       {@code VoteStoreTest#failedWriteEndsTheNodeAndLeavesTheEarlierVote}.
+ *   <li>Ratis has no checksum for members, and can truncate their file on a full disk. Workaround: {@code MembersCopy}. Test:
  *       {@code MembersCopyTest#fileThatAFullDiskHasTruncatedDoesNotReplaceTheCopy}.
  *   <li>Ratis deletes old snapshots before the received one is durable. Workaround: {@code SnapshotReceiver} fsyncs
  *       first. Test: {@code SnapshotReceiverTest#olderSnapshotsAreNotReplacedByOneThatCannotBeMadeDurable}.

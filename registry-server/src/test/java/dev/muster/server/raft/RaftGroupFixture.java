@@ -52,28 +52,36 @@ import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
 /** Replicas in this process with the real Ratis, real disks and real sockets. */
-final class RaftGroupFixture implements AutoCloseable {
+public final class RaftGroupFixture implements AutoCloseable {
     static final String CLUSTER = "3f0c5f0e-6f2b-3f7e-9b1d-000000000001";
 
+    private final int number;
     private final Path root;
     private final RaftOptions options;
-    final List<Peer> founders = new ArrayList<>();
+    public final List<Peer> founders = new ArrayList<>();
     private final List<DataFolder> folders = new ArrayList<>();
     private final List<@Nullable RaftReplica> replicas = new ArrayList<>();
     private final List<CompletableFuture<Void>> stops = new ArrayList<>();
-    final List<String> fatals = new CopyOnWriteArrayList<>();
+    public final List<String> fatals = new CopyOnWriteArrayList<>();
 
     RaftGroupFixture(Path root, int nodes, RaftOptions options) throws IOException {
-        this(root, nodes, nodes, options);
+        this(root, nodes, nodes, options, 0);
         startElection();
     }
 
     /** Starts only the first of three founders. It stays a follower, and the test plays the leaders. */
     static RaftGroupFixture loneFollower(Path root) {
-        return new RaftGroupFixture(root, 3, 1, options(Duration.ofMinutes(5), Duration.ofMinutes(6)));
+        return loneFollower(root, 0);
     }
 
-    private RaftGroupFixture(Path root, int nodes, int started, RaftOptions options) {
+    /** Groups with different numbers have different peer ids, so that they can run at the same time. */
+    public static RaftGroupFixture loneFollower(Path root, int number) {
+        return new RaftGroupFixture(
+                root, 3, 1, options(Duration.ofMinutes(5), Duration.ofMinutes(6), 20_000, 0), number);
+    }
+
+    private RaftGroupFixture(Path root, int nodes, int started, RaftOptions options, int number) {
+        this.number = number;
         this.root = root;
         this.options = options;
         for (int i = 1; i <= nodes; i++) {
@@ -118,7 +126,7 @@ final class RaftGroupFixture implements AutoCloseable {
     }
 
     private DataFolder openFolder(int seed, String node) {
-        return DataFolder.open(root.resolve("disk" + seed), node, "test", new Random(seed));
+        return DataFolder.open(root.resolve("disk" + seed), node, "test", new Random(1000L * number + seed));
     }
 
     private static Peer peer(DataFolder folder) {
@@ -163,7 +171,11 @@ final class RaftGroupFixture implements AutoCloseable {
                         .toList());
     }
 
-    RaftReplica replica(int position) {
+    public RaftServer.Division division(int position) {
+        return replica(position).division();
+    }
+
+    public RaftReplica replica(int position) {
         RaftReplica replica = replicas.get(position);
         if (replica == null) {
             throw new IllegalStateException("replica " + position + " is stopped");
@@ -311,7 +323,7 @@ final class RaftGroupFixture implements AutoCloseable {
         return self;
     }
 
-    static Command register(String service, String id) {
+    public static Command register(String service, String id) {
         return Command.newBuilder()
                 .setRegister(RegistrationEncoder.of(RegisterRequest.newBuilder()
                         .setInstance(Instance.newBuilder()

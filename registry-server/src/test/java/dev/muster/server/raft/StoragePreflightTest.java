@@ -171,7 +171,7 @@ final class StoragePreflightTest {
     @Test
     void votesThatAreGoneAreRefusedWhenThereIsACopy() throws IOException {
         Path file = current.resolve("raft-meta");
-        new VoteStore(file, folder.voteCopyFile()).persist();
+        new VoteStore(file, folder.voteCopyFile(), (cause, message, why) -> {}).open();
         Files.delete(file);
         assertThat(assertRefused(-1, -1, "with the votes of this node is empty or missing")
                         .kind())
@@ -185,7 +185,7 @@ final class StoragePreflightTest {
         Path file = current.resolve("raft-meta");
         byte[] whole = "#\n#Mon Nov 23\nvotedFor=n1-00000000000000a1\nterm=12\n".getBytes(StandardCharsets.US_ASCII);
         Files.write(file, whole);
-        new VoteStore(file, folder.voteCopyFile()).persist();
+        new VoteStore(file, folder.voteCopyFile(), (cause, message, why) -> {}).open();
         VoteRecord earlier = VoteRecord.read(file).orElseThrow();
         for (int bit = 0; bit < whole.length * Byte.SIZE; bit++) {
             byte[] flipped = whole.clone();
@@ -200,7 +200,7 @@ final class StoragePreflightTest {
     @Test
     void votesThatKnowMoreThanTheirCopyOrHaveNonePass() throws IOException {
         Path file = current.resolve("raft-meta");
-        new VoteStore(file, folder.voteCopyFile()).persist();
+        new VoteStore(file, folder.voteCopyFile(), (cause, message, why) -> {}).open();
         byte[] copy = Files.readAllBytes(folder.voteCopyFile());
         Files.writeString(file, "term=4\nvotedFor=\n");
         assertThat(StoragePreflight.check(folder, -1, -1)).isEmpty();

@@ -7,6 +7,7 @@ import dev.muster.server.raft.timeout.ElectionTimeouts;
 import dev.muster.server.raft.timeout.FailoverTimings;
 import dev.muster.server.raft.timeout.LiveTimeouts;
 import dev.muster.server.task.Fatal;
+import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.ratis.server.DivisionInfo;
@@ -24,6 +25,9 @@ public final class ReplicaWatchdog {
      */
     private static final long NO_LEADER = TimeUnit.HOURS.toNanos(1);
 
+    /** The number of checks, a second apart, for which a group may be closing. Its log alone can take three seconds. */
+    static final int MAX_CLOSING_CHECKS = 10;
+
     private final RaftServer.Division division;
     private final LeaderConfirmations confirmations;
     private final Consumer<String> stepDown;
@@ -32,6 +36,7 @@ public final class ReplicaWatchdog {
     private final ElectionTimeouts timeouts;
     private final Fatal fatal;
     private boolean groupClosed;
+    private int closingChecks;
     private boolean ratisFollowsTimeouts;
 
     public ReplicaWatchdog(
@@ -89,22 +94,27 @@ public final class ReplicaWatchdog {
     }
 
     /**
-     * Ends the process if the Raft group has closed although this replica is open. Acts only in the check after the one
-     * that found the group closed: Ratis reports the reason immediately after it has closed the group, and that report
-     * ends the process with a better message.
+     * Ends the process if the Raft group has closed although this replica is open, or does not finish closing: Ratis can
+     * deadlock there (RATIS-2719, RATIS-2731). Acts only in a later check than the one that first found it so. Ratis
+     * reports some reasons immediately after it has closed the group, and that report ends the process with a better message.
      *
      * @param removal the message for the operator if this node is no longer a member. Ratis also closes the group of a
      *     leader that has removed itself from the members
+     * @param diskCheck fails if the disk is the cause. Ratis reports no failed write of its file with the members
      */
-    public void checkGroupIsOpen(String removal) {
-        boolean wasClosed = groupClosed;
+    public void checkGroupIsOpen(String removal, BackgroundTasks.Task diskCheck) throws IOException {
         LifeCycle.State state = division.getInfo().getLifeCycleState();
+        boolean hasEnded = groupClosed || closingChecks >= MAX_CLOSING_CHECKS;
         groupClosed = state == LifeCycle.State.CLOSED;
-        if (wasClosed && !tasks.isClosed()) {
+        if (state == LifeCycle.State.CLOSING) {
+            closingChecks++;
+        }
+        if (hasEnded && !tasks.isClosed()) {
             RuntimeException closed = new IllegalStateException("division is " + state);
             if (division.getRaftConf().getPeer(division.getId()) == null) {
                 fatal.end(Fatal.Cause.REPLACED, removal, closed);
             } else {
+                diskCheck.run();
                 fatal.end(Fatal.Cause.DEFECT, "the Raft group closed without a request", closed);
             }
         }

@@ -36,7 +36,7 @@ public final class MembersCopy {
     /**
      * Replaces the copy durably if the file exists and differs from it.
      *
-     * @throws IOException also if the file is incomplete. On a full disk, Ratis leaves such a file and only logs the error
+     * @throws IOException also if the file is incomplete, so that the copy stays
      */
     public synchronized void update(Path members) throws IOException {
         if (!Files.exists(members)) {

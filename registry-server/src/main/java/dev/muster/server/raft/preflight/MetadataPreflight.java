@@ -83,13 +83,12 @@ public final class MetadataPreflight {
             return;
         }
         if (!Files.exists(file) || Files.size(file) == 0) {
-            // Ratis leaves an empty file if the disk was full when it wrote a vote.
+            // Releases up to 0.8.0 leave an empty file if the disk is full when they write a vote.
             throw refusal(folder, Kind.VOTES_LOST, file, "the file with the votes of this node is empty or missing");
         }
         String damaged = "the file with the votes of this node is damaged";
         VoteRecord found = VoteRecord.read(file).orElseThrow(() -> refusal(folder, Kind.UNUSABLE, file, damaged));
-        // Ratis writes its file before the copy is made. The file may therefore be newer, if the node was killed in
-        // between.
+        // The file is written before its copy, so it is newer if the node was killed in between.
         if (copied.isPresent() && found.contradicts(copied.get())) {
             throw refusal(folder, Kind.UNUSABLE, file, damaged + ": " + found + " (it was " + copied.get() + ")");
         }

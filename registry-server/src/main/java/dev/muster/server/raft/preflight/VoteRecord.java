@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft.preflight;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
@@ -31,6 +32,16 @@ public record VoteRecord(long term, String votedFor) {
             return Optional.empty();
         }
         return parse(properties.getProperty("term"), properties.getProperty("votedFor"));
+    }
+
+    /** Returns the content of the file that {@link #read} and Ratis read. */
+    byte[] toFile() throws IOException {
+        Properties properties = new Properties();
+        properties.setProperty("term", Long.toString(term));
+        properties.setProperty("votedFor", votedFor);
+        ByteArrayOutputStream content = new ByteArrayOutputStream();
+        properties.store(content, null);
+        return content.toByteArray();
     }
 
     /** Parses the two values; empty if they are invalid. */

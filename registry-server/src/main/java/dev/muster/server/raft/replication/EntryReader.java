@@ -15,7 +15,8 @@ public final class EntryReader {
     /** The maximum size of the entries in one append request. */
     public static final long MAX_BYTES = 2 * 1024 * 1024;
 
-    private static final int MAX_ENTRIES = 4096;
+    /** The maximum number of entries in one append request. */
+    public static final int MAX_ENTRIES = 4096;
 
     /** The first of the requested entries is damaged. */
     static final class DamagedException extends Exception {

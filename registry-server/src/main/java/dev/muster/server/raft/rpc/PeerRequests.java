@@ -22,14 +22,13 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
- * Passes the requests of peers to Ratis and closes seven gaps in its guarantees. Thread-safe.
+ * Passes the requests of peers to Ratis and closes gaps in its guarantees. Thread-safe.
  *
  * <ul>
  * <li>Requests for another peer id are refused. A node with an emptied disk listens at the same address as before, and
@@ -38,6 +37,7 @@ import org.apache.ratis.util.ProtoUtils;
  * the same time.
  * <li>Entries are confirmed only when they are durable. Ratis 3.3.1 confirms repeated entries at once, although a slow
  * disk may still be writing them after the connection broke.
+ * <li>No vote or election falls between the check of a leader's term and its change of the log, see {@link FollowerLog}.
  * <li>Entries and snapshots are written one after the other, see {@link AppendSerializer}.
  * <li>A new member votes as soon as it has received the entry that admits it. In Ratis 3.3.1 it starts only when the
  * leader counts it as a member. If the leader fails at that moment, the new member becomes a candidate, finds that it
@@ -57,6 +57,7 @@ public final class PeerRequests implements PeerServer.Handler {
     private final EntryVerifier verifier;
     private final ElectionTurns turns;
     private final AppendSerializer writes = new AppendSerializer();
+    private final FollowerLog log = new FollowerLog();
     private final HeartbeatReplyCache heartbeats = new HeartbeatReplyCache(System::nanoTime);
 
     public PeerRequests(
@@ -92,14 +93,14 @@ public final class PeerRequests implements PeerServer.Handler {
                 var reply = request.getPreVote() && !Candidacy.isLogComparison(request)
                         ? turns.answerPreVote(request, () -> server.requestVote(request))
                         : server.requestVote(request);
-                votes.persist();
                 yield CompletableFuture.completedFuture(reply);
             }
             case INSTALL_SNAPSHOT -> {
                 var request = frame.message(InstallSnapshotRequestProto.parser());
                 checkRecipient(request.getServerRequest());
+                RaftServer.Division division = division(request.getServerRequest());
                 yield writes.run(() -> {
-                    var reply = snapshots.receive(server, request);
+                    var reply = snapshots.receive(request, chunk -> log.install(division, chunk));
                     votes.persistTerm(request.getLeaderTerm());
                     return CompletableFuture.completedFuture(reply);
                 });
@@ -115,8 +116,7 @@ public final class PeerRequests implements PeerServer.Handler {
 
     private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
         checkRecipient(request.getServerRequest());
-        RaftServer.Division division = server.getDivision(
-                ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()));
+        RaftServer.Division division = division(request.getServerRequest());
         if (division.getInfo().getLifeCycleState().isClosingOrClosed()) {
             // Ratis would refuse the request, too, but with a log message for each one.
             throw new IOException("this node stops");
@@ -125,13 +125,12 @@ public final class PeerRequests implements PeerServer.Handler {
             turns.beforeAppending(request.getLeaderTerm());
         }
         verifier.verify(request.getEntriesList());
-        RaftServerAsynchronousProtocol log = (RaftServerAsynchronousProtocol) division;
         boolean joining = !request.getInitializing() && !isMember(division);
         AppendEntriesRequestProto adjusted =
                 joining ? request.toBuilder().setInitializing(true).build() : request;
         CompletableFuture<AppendEntriesReplyProto> pendingReply = request.getEntriesCount() == 0
                 ? heartbeat(division, adjusted)
-                : writes.run(() -> log.appendEntriesAsync(adjusted))
+                : writes.run(() -> log.append(division, adjusted))
                         .thenApply(reply ->
                                 requireDurable(reply, division.getRaftLog().getFlushIndex()));
         var unused = pendingReply.thenAccept(reply -> {
@@ -147,9 +146,7 @@ public final class PeerRequests implements PeerServer.Handler {
         var repeated = heartbeats.answer(request, division.getInfo().getCurrentTerm());
         return repeated.isPresent()
                 ? CompletableFuture.completedFuture(repeated.get())
-                : ((RaftServerAsynchronousProtocol) division)
-                        .appendEntriesAsync(request)
-                        .thenApply(reply -> heartbeats.remember(request, reply));
+                : log.heartbeat(division, request).thenApply(reply -> heartbeats.remember(request, reply));
     }
 
     private void recordLeaderContact(AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {
@@ -172,8 +169,7 @@ public final class PeerRequests implements PeerServer.Handler {
             return CompletableFuture.completedFuture(reply);
         }
         try {
-            return ((RaftServerAsynchronousProtocol) division)
-                    .appendEntriesAsync(request.toBuilder().clearEntries().build())
+            return log.heartbeat(division, request.toBuilder().clearEntries().build())
                     .thenApply(started -> reply);
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
@@ -193,6 +189,10 @@ public final class PeerRequests implements PeerServer.Handler {
                     "the disk is still writing the entries up to " + reply.getMatchIndex() + "; try again"));
         }
         return reply;
+    }
+
+    private RaftServer.Division division(RaftRpcRequestProto request) throws IOException {
+        return server.getDivision(ProtoUtils.toRaftGroupId(request.getRaftGroupId()));
     }
 
     private void checkRecipient(RaftRpcRequestProto request) throws IOException {

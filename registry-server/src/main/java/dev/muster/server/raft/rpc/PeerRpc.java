@@ -3,7 +3,7 @@ package dev.muster.server.raft.rpc;
 
 import dev.muster.server.raft.election.Candidacy;
 import dev.muster.server.raft.election.ElectionTurns;
-import dev.muster.server.raft.preflight.VoteStore;
+import dev.muster.server.raft.election.VoteTally;
 import dev.muster.server.raft.timeout.ElectionTimeouts;
 import dev.muster.server.raft.timeout.FailoverTimings;
 import dev.muster.server.raft.transport.FrameKind;
@@ -41,16 +41,14 @@ import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
  * The transport that Ratis uses. Ratis itself sends only rare requests through it, for votes and leadership transfers, on
  * the idle connections of {@link PeerConnector}. Entries and heartbeats use the permanent connections of {@code
  * PeerAppender}. Thread-safe.
- *
- * <p>A node requests votes only after the {@link VoteStore} has stored its vote for itself.
  */
 public final class PeerRpc implements RaftServerRpc {
     private final RpcType type;
     private final PeerLinkFactory links;
-    private final VoteStore votes;
     private final FailoverTimings failoverTimings;
     private final BooleanSupplier abstains;
     private final ElectionTurns turns;
+    private final VoteTally tally;
     private final ElectionTimeouts timeouts;
     private final PeerServer server;
     private final Map<RaftPeerId, RaftPeer> peers = new ConcurrentHashMap<>();
@@ -58,17 +56,17 @@ public final class PeerRpc implements RaftServerRpc {
     PeerRpc(RaftServer raft, RpcType type, PeerRpcType.Components parts) {
         this.type = type;
         this.links = parts.links();
-        this.votes = parts.votes();
         this.failoverTimings = parts.failoverTimings();
         this.abstains = parts.abstains();
         this.turns = parts.turns();
+        this.tally = parts.tally();
         this.timeouts = parts.timeouts();
         this.server = new PeerServer(
                 parts.listen(),
                 links.connector().security(),
                 new PeerRequests(
                         raft,
-                        votes,
+                        parts.votes(),
                         failoverTimings,
                         parts.readiness(),
                         parts.snapshots(),
@@ -107,7 +105,6 @@ public final class PeerRpc implements RaftServerRpc {
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        votes.persist();
         if (!Candidacy.isLogComparison(request)) {
             if (abstains.getAsBoolean()) {
                 throw new IOException("this node leaves the election to the others");
@@ -118,7 +115,9 @@ public final class PeerRpc implements RaftServerRpc {
             turns.beforeSending(request);
             failoverTimings.onVoteRequested();
         }
-        return call(FrameKind.REQUEST_VOTE, request.getServerRequest(), request, RequestVoteReplyProto.parser());
+        var reply = call(FrameKind.REQUEST_VOTE, request.getServerRequest(), request, RequestVoteReplyProto.parser());
+        tally.onReply(request, reply);
+        return reply;
     }
 
     @Override

@@ -2,6 +2,7 @@
 package dev.muster.server.raft.rpc;
 
 import dev.muster.server.raft.election.ElectionTurns;
+import dev.muster.server.raft.election.VoteTally;
 import dev.muster.server.raft.log.DamagedEntryPolicy;
 import dev.muster.server.raft.log.EntryVerifier;
 import dev.muster.server.raft.preflight.VoteStore;
@@ -38,6 +39,7 @@ public final class PeerRpcType implements RpcType {
     /** The dependencies of the transport and the appenders of a node. */
     public record Components(
             ElectionTurns turns,
+            VoteTally tally,
             ElectionTimeouts timeouts,
             InetSocketAddress listen,
             LeaderConfirmations contact,

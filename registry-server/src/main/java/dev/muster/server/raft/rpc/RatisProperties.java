@@ -87,6 +87,10 @@ public final class RatisProperties {
 
     private static void limits(RaftProperties properties) {
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
+        // All entries of one request fit into the queue of the log's thread, each with the end and the start of a
+        // segment.
+        // With a full queue, an append would keep its locks while the disk hangs, and votes would wait.
+        RaftServerConfigKeys.Log.setQueueElementLimit(properties, 4 * EntryReader.MAX_ENTRIES);
         RaftServerConfigKeys.Write.setElementLimit(properties, 2048);
         RaftServerConfigKeys.ThreadPool.setClientCached(properties, false);
         RaftServerConfigKeys.ThreadPool.setClientSize(properties, 4);

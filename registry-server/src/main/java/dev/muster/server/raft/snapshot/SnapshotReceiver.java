@@ -5,7 +5,7 @@ import dev.muster.server.task.Fatal;
 import java.io.IOException;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.function.CheckedFunction;
 
 /**
  * Passes the chunks of a snapshot from the leader to Ratis, which writes them. With the last chunk, Ratis replaces the
@@ -29,7 +29,10 @@ public final class SnapshotReceiver {
      *
      * @throws IOException if the chunk cannot be installed now; the leader then sends the snapshot again
      */
-    public InstallSnapshotReplyProto receive(RaftServer server, InstallSnapshotRequestProto chunk) throws IOException {
+    public InstallSnapshotReplyProto receive(
+            InstallSnapshotRequestProto chunk,
+            CheckedFunction<InstallSnapshotRequestProto, InstallSnapshotReplyProto, IOException> ratis)
+            throws IOException {
         if (snapshots.isInstalling()) {
             throw new IOException("the previous snapshot is still being read; try again");
         }
@@ -41,7 +44,7 @@ public final class SnapshotReceiver {
             snapshots.syncReceived();
         }
         try {
-            return server.installSnapshot(chunk);
+            return ratis.apply(chunk);
         } catch (IOException | RuntimeException e) {
             if (snapshots.isInstalling()) {
                 fatal.end(Fatal.Cause.LOG_IO, "a snapshot from the leader could not be moved into place: " + e, e);

@@ -61,6 +61,9 @@ public final class RegistryStateMachine extends BaseStateMachine {
 
     /** Receives the notifications of the state machine on threads of Ratis. Implementations must not block. */
     public interface Listener {
+        /** Ratis has opened its directory, and has not yet read the log or started a thread. */
+        void onStorageOpened(RaftStorage storage) throws IOException;
+
         /** A log entry was applied; {@link #located()} does not contain its effects yet. */
         void onEntry(AppliedEntry entry);
 
@@ -72,6 +75,9 @@ public final class RegistryStateMachine extends BaseStateMachine {
 
         /** {@link #located()} contains this state. */
         void onStateApplied(RegistryState state);
+
+        /** This node becomes the leader, and has not yet written or sent anything in its term. */
+        void onElected();
 
         /** This node was elected and has applied all entries of earlier terms. */
         void onLeaderReady();
@@ -160,6 +166,7 @@ public final class RegistryStateMachine extends BaseStateMachine {
     @Override
     public void initialize(RaftServer server, RaftGroupId raftGroupId, RaftStorage storage) throws IOException {
         super.initialize(server, raftGroupId, storage);
+        listener.onStorageOpened(storage);
         getLifeCycle().startAndTransition(() -> restore(located));
     }
 
@@ -308,6 +315,9 @@ public final class RegistryStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId newLeader) {
+        if (newLeader.equals(member.getPeerId())) {
+            listener.onElected();
+        }
         listener.onLeaderChanged();
     }
 

@@ -56,7 +56,7 @@ final class RaftPortPingerTest {
                             PeerSecurity.PLAINTEXT,
                             new PeerRequests(
                                     (RaftServer) Fake.of(Map.of(), RaftServer.class),
-                                    new VoteStore(folder.resolve("none"), folder),
+                                    new VoteStore(folder.resolve("none"), folder, (cause, message, why) -> {}),
                                     new FailoverTimings(System::nanoTime),
                                     new FollowerReadiness(
                                             () -> Duration.ofSeconds(1),

@@ -2,11 +2,20 @@
 package dev.muster.server.raft.preflight;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.muster.server.task.Fatal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.server.storage.StorageImplUtils;
+import org.apache.ratis.util.SizeInBytes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,28 +26,46 @@ final class VoteStoreTest {
     @TempDir
     Path folder;
 
+    private final List<Fatal.Cause> ends = new ArrayList<>();
+
     @Test
-    void whatRatisWroteIsReadBack() throws IOException {
-        VoteStore store = new VoteStore(folder.resolve("raft-meta"), folder.resolve("votes"));
-        store.persist();
-        assertThat(VoteStore.readCopy(folder.resolve("votes"))).isEmpty();
-        for (VoteRecord vote :
-                new VoteRecord[] {new VoteRecord(1, ""), new VoteRecord(1, SELF), new VoteRecord(12, OTHER)}) {
-            Files.writeString(
-                    folder.resolve("raft-meta"), "#\nvotedFor=" + vote.votedFor() + "\nterm=" + vote.term() + "\n");
-            store.persist();
+    void ratisReadsEachStoredVoteAndTheCopyEqualsIt() throws IOException {
+        VoteStore store = open("votedFor=\nterm=0\n");
+        for (VoteRecord vote : List.of(new VoteRecord(1, ""), new VoteRecord(1, SELF), new VoteRecord(12, OTHER))) {
+            store.persist(metadata(vote.term(), vote.votedFor()));
+
             assertThat(VoteStore.readCopy(folder.resolve("votes"))).contains(vote);
+            assertThat(readByRatis()).isEqualTo(store.getMetadata()).isEqualTo(metadata(vote.term(), vote.votedFor()));
         }
-        Files.writeString(folder.resolve("raft-meta"), "");
-        store.persistTerm(13);
-        assertThat(VoteStore.readCopy(folder.resolve("votes"))).contains(new VoteRecord(12, OTHER));
+    }
+
+    @Test
+    void lateWriteTakesBackNoTermAndNoVote() throws IOException {
+        VoteStore store = open("votedFor=" + OTHER + "\nterm=3\n");
+
+        store.persist(metadata(2, SELF));
+        store.persist(metadata(3, ""));
+        assertThatThrownBy(() -> store.persist(metadata(3, SELF))).hasMessageContaining("already voted");
+
+        assertThat(readByRatis()).isEqualTo(metadata(3, OTHER));
+        assertThat(ends).isEmpty();
+    }
+
+    @Test
+    void failedWriteEndsTheNodeAndLeavesTheEarlierVote() throws IOException {
+        VoteStore store = open("votedFor=" + OTHER + "\nterm=3\n");
+        Files.createDirectories(folder.resolve("current/.raft-meta.new/in-the-way"));
+
+        assertThatThrownBy(() -> store.persistTerm(4)).isInstanceOf(IOException.class);
+
+        assertThat(ends).containsExactly(Fatal.Cause.LOG_IO);
+        assertThat(readByRatis()).isEqualTo(metadata(3, OTHER));
     }
 
     @Test
     void damagedCopyIsNone() throws IOException {
         Path copy = folder.resolve("votes");
-        Files.writeString(folder.resolve("raft-meta"), "votedFor=" + SELF + "\nterm=12\n");
-        new VoteStore(folder.resolve("raft-meta"), copy).persist();
+        open("votedFor=" + SELF + "\nterm=12\n");
         byte[] whole = Files.readAllBytes(copy);
         for (int bit = 0; bit < whole.length * Byte.SIZE; bit++) {
             byte[] flipped = whole.clone();
@@ -61,5 +88,25 @@ final class VoteStoreTest {
         assertThat(earlier.contradicts(earlier)).isFalse();
         assertThat(new VoteRecord(4, "").contradicts(earlier)).isFalse();
         assertThat(new VoteRecord(3, OTHER).contradicts(new VoteRecord(3, ""))).isFalse();
+    }
+
+    private VoteStore open(String content) throws IOException {
+        Path file = Files.createDirectory(folder.resolve("current")).resolve(VoteStore.RATIS_FILE);
+        Files.writeString(file, content);
+        VoteStore store = new VoteStore(file, folder.resolve("votes"), (cause, message, why) -> ends.add(cause));
+        store.open();
+        return store;
+    }
+
+    private RaftStorageMetadata readByRatis() throws IOException {
+        try (RaftStorage storage = StorageImplUtils.newRaftStorage(
+                folder.toFile(), SizeInBytes.ZERO, RaftStorage.StartupOption.RECOVER, null)) {
+            storage.initialize();
+            return storage.getMetadataFile().getMetadata();
+        }
+    }
+
+    private static RaftStorageMetadata metadata(long term, String votedFor) {
+        return RaftStorageMetadata.valueOf(term, RaftPeerId.valueOf(votedFor));
     }
 }

@@ -18,7 +18,6 @@ import dev.muster.server.raft.transport.FrameKind;
 import dev.muster.server.storage.DataFolder;
 import dev.muster.server.task.Fatal;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,8 +37,6 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -47,6 +44,7 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
+import org.apache.ratis.server.protocol.RaftServerProtocol;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
@@ -85,26 +83,14 @@ final class PeerRequestsTest {
         assertThat(PeerRequests.requireDurable(refused, 6)).isSameAs(refused);
     }
 
+    /** The server of this test has term 3 only in memory, as during an election that is still writing its vote. */
     @Test
-    void answerWaitsUntilWhatItPromisesIsKept() throws IOException {
-        Path written = folder.resolve("raft-meta");
-        Path copy = folder.resolve("votes");
-        PeerRequests requests = requests(
-                server(new CompletableFuture<>(), new ArrayList<>()), new VoteStore(written, copy), readiness, folder);
-        Files.writeString(written, "votedFor=n2-00000000000000b2\nterm=3\n");
-        assertThat(requests.handle(frame(
-                        FrameKind.REQUEST_VOTE,
-                        RequestVoteRequestProto.newBuilder()
-                                .setServerRequest(TO_SELF)
-                                .build())))
-                .isCompleted();
-        assertThat(VoteStore.readCopy(copy)).contains(new VoteRecord(3, "n2-00000000000000b2"));
+    void termOfTheLeaderIsStoredBeforeItsReply() throws IOException {
+        PeerRequests requests = requests(server(new CompletableFuture<>(), new ArrayList<>()), readiness, folder);
 
-        Files.writeString(written, "votedFor=\nterm=4\n");
         assertThat(requests.handle(heartbeat(3))).isNotDone();
-        assertThat(VoteStore.readCopy(copy)).map(VoteRecord::term).contains(3L);
-        assertThat(requests.handle(heartbeat(4))).isNotDone();
-        assertThat(VoteStore.readCopy(copy)).contains(new VoteRecord(4, ""));
+
+        assertThat(VoteRecord.read(folder.resolve("raft-meta"))).contains(new VoteRecord(3, ""));
     }
 
     /** The leader limits the commit index in a request to the log of the follower. */
@@ -112,7 +98,6 @@ final class PeerRequestsTest {
     void followerHasCaughtUpWithWhatTheLeaderCommittedAndNotWithItsOwnLog() throws IOException {
         PeerRequests requests = requests(
                 server(CompletableFuture.completedFuture(reply(AppendResult.SUCCESS, -1)), new ArrayList<>()),
-                new VoteStore(folder.resolve("none"), folder),
                 readiness,
                 folder);
         RaftPeerId sender = RaftPeerId.valueOf("n2-b");
@@ -137,8 +122,7 @@ final class PeerRequestsTest {
     void snapshotWaitsForEntriesThatTheDiskStillWrites() throws IOException {
         CompletableFuture<AppendEntriesReplyProto> disk = new CompletableFuture<>();
         List<InstallSnapshotRequestProto> installed = new ArrayList<>();
-        PeerRequests requests =
-                requests(server(disk, installed), new VoteStore(folder.resolve("none"), folder), readiness, folder);
+        PeerRequests requests = requests(server(disk, installed), readiness, folder);
         CompletableFuture<?> entries = requests.handle(frame(
                 FrameKind.APPEND_ENTRIES,
                 AppendEntriesRequestProto.newBuilder()
@@ -149,6 +133,7 @@ final class PeerRequestsTest {
                 FrameKind.INSTALL_SNAPSHOT,
                 InstallSnapshotRequestProto.newBuilder()
                         .setServerRequest(TO_SELF)
+                        .setLeaderTerm(3)
                         .build());
 
         assertThatThrownBy(() -> requests.handle(snapshot)).hasMessageContaining("still writing");
@@ -211,11 +196,14 @@ final class PeerRequestsTest {
                     Map.of(
                             "getCurrentTerm",
                             arguments -> 3L,
+                            "isFollower",
+                            arguments -> true,
                             "getLifeCycleState",
                             arguments -> LifeCycle.State.STARTING),
                     DivisionInfo.class);
             Object members = Fake.of(Map.of("getPeer", arguments -> listed.get()), RaftConfiguration.class);
-            Object log = Fake.of(Map.of("getFlushIndex", arguments -> 0L), RaftLog.class);
+            Object log =
+                    Fake.of(Map.of("getNextIndex", arguments -> 0L, "getFlushIndex", arguments -> 0L), RaftLog.class);
             Object division = Fake.of(
                     Map.of(
                             "getInfo", arguments -> info,
@@ -227,7 +215,6 @@ final class PeerRequestsTest {
             return PeerRequestsTest.requests(
                     (RaftServer) Fake.of(
                             Map.of("getId", arguments -> SELF, "getDivision", arguments -> division), RaftServer.class),
-                    new VoteStore(folder.resolve("none"), folder),
                     new FollowerReadiness(() -> Duration.ofMinutes(1), () -> TermIndex.INITIAL_VALUE, System::nanoTime),
                     folder);
         }
@@ -242,14 +229,14 @@ final class PeerRequestsTest {
         }
     }
 
-    private static PeerRequests requests(RaftServer server, VoteStore votes, FollowerReadiness readiness, Path folder) {
+    private static PeerRequests requests(RaftServer server, FollowerReadiness readiness, Path folder) {
         Fatal fatal = (cause, message, why) -> {
             throw new AssertionError(message, why);
         };
         try (DataFolder data = DataFolder.open(folder.resolve("data"), "n1", "test", new Random(1))) {
             return new PeerRequests(
                     server,
-                    votes,
+                    new VoteStore(folder.resolve("raft-meta"), folder.resolve("votes"), fatal),
                     new FailoverTimings(System::nanoTime),
                     readiness,
                     new SnapshotReceiver(new SnapshotStore(data), fatal),
@@ -272,9 +259,15 @@ final class PeerRequestsTest {
     private static RaftServer server(
             CompletableFuture<AppendEntriesReplyProto> disk, List<InstallSnapshotRequestProto> installed) {
         Object info = Fake.of(
-                Map.of("getCurrentTerm", arguments -> 3L, "getLifeCycleState", arguments -> LifeCycle.State.RUNNING),
+                Map.of(
+                        "getCurrentTerm",
+                        arguments -> 3L,
+                        "isFollower",
+                        arguments -> true,
+                        "getLifeCycleState",
+                        arguments -> LifeCycle.State.RUNNING),
                 DivisionInfo.class);
-        Object log = Fake.of(Map.of("getFlushIndex", arguments -> -1L), RaftLog.class);
+        Object log = Fake.of(Map.of("getNextIndex", arguments -> 0L, "getFlushIndex", arguments -> -1L), RaftLog.class);
         Object division = Fake.of(
                 Map.of(
                         "getInfo",
@@ -282,20 +275,17 @@ final class PeerRequestsTest {
                         "getRaftLog",
                         arguments -> log,
                         "appendEntriesAsync",
-                        arguments -> disk),
-                RaftServer.Division.class,
-                RaftServerAsynchronousProtocol.class);
-        return (RaftServer) Fake.of(
-                Map.of(
-                        "getId", arguments -> SELF,
-                        "getDivision", arguments -> division,
-                        "requestVote", arguments -> RequestVoteReplyProto.getDefaultInstance(),
+                        arguments -> disk,
                         "installSnapshot",
-                                arguments -> {
-                                    installed.add((InstallSnapshotRequestProto) arguments[0]);
-                                    return InstallSnapshotReplyProto.getDefaultInstance();
-                                }),
-                RaftServer.class);
+                        arguments -> {
+                            installed.add((InstallSnapshotRequestProto) arguments[0]);
+                            return InstallSnapshotReplyProto.getDefaultInstance();
+                        }),
+                RaftServer.Division.class,
+                RaftServerProtocol.class,
+                RaftServerAsynchronousProtocol.class);
+        return (RaftServer)
+                Fake.of(Map.of("getId", arguments -> SELF, "getDivision", arguments -> division), RaftServer.class);
     }
 
     private static Frame frame(FrameKind kind, MessageLite message) {

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.muster.server.raft.Fake;
 import dev.muster.server.raft.election.ElectionTurns;
+import dev.muster.server.raft.election.VoteTally;
 import dev.muster.server.raft.log.DamagedEntryPolicyTest;
 import dev.muster.server.raft.log.EntryVerifier;
 import dev.muster.server.raft.preflight.VoteStore;
@@ -79,6 +80,7 @@ final class PeerRpcTest {
                 new PeerRpcType(),
                 new PeerRpcType.Components(
                         new ElectionTurns(Duration.ZERO, nanos::get),
+                        new VoteTally(),
                         timeouts,
                         ANY_PORT,
                         new LeaderConfirmations(
@@ -90,7 +92,7 @@ final class PeerRpcTest {
                                 () -> Duration.ofSeconds(10),
                                 new PeerAddresses(List.of()),
                                 new PeerConnector(PeerSecurity.PLAINTEXT)),
-                        new VoteStore(folder.resolve("none"), folder),
+                        new VoteStore(folder.resolve("none"), folder, (cause, message, why) -> {}),
                         timings,
                         new FollowerReadiness(() -> Duration.ofSeconds(1), () -> TermIndex.INITIAL_VALUE, nanos::get),
                         new SnapshotReceiver(new SnapshotStore(data), (cause, message, why) -> {}),

@@ -4,7 +4,6 @@ package dev.muster.server.raft.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.muster.server.raft.Fake;
 import dev.muster.server.storage.DataFolder;
 import dev.muster.server.task.Fatal;
 import java.io.IOException;
@@ -12,12 +11,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
-import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.function.CheckedFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,32 +45,28 @@ final class SnapshotReceiverTest {
     /** Otherwise Ratis would accept no further snapshot, and the leader would transfer each of them completely. */
     @Test
     void nodeEndsWhenASnapshotCannotBeMovedIntoPlace() {
-        assertThatThrownBy(() -> receiver.receive(
-                        ratis(() -> {
-                            snapshots.beginInstall();
-                            throw new IOException("quota exceeded");
-                        }),
-                        chunk(1, true)))
+        assertThatThrownBy(() -> receiver.receive(chunk(1, true), ratis(() -> {
+                    snapshots.beginInstall();
+                    throw new IOException("quota exceeded");
+                })))
                 .hasMessage("quota exceeded");
         assertThat(ends).containsExactly(Fatal.Cause.LOG_IO);
     }
 
     @Test
     void pieceThatCannotBeTakenIsForTheLeaderToSendAgain() {
-        assertThatThrownBy(() -> receiver.receive(
-                        ratis(() -> {
-                            throw new IOException("a piece is missing");
-                        }),
-                        chunk(1, true)))
+        assertThatThrownBy(() -> receiver.receive(chunk(1, true), ratis(() -> {
+                    throw new IOException("a piece is missing");
+                })))
                 .hasMessage("a piece is missing");
         assertThat(ends).isEmpty();
     }
 
     @Test
     void nextSnapshotIsRefusedBeforeItIsSentWhileOneIsRead() throws IOException {
-        receiver.receive(ratis(snapshots::beginInstall), chunk(1, true));
+        receiver.receive(chunk(1, true), ratis(snapshots::beginInstall));
 
-        assertThatThrownBy(() -> receiver.receive(ratis(() -> ends.add(Fatal.Cause.DEFECT)), chunk(0, false)))
+        assertThatThrownBy(() -> receiver.receive(chunk(0, false), ratis(() -> ends.add(Fatal.Cause.DEFECT))))
                 .hasMessageContaining("still being read");
         assertThat(ends).isEmpty();
     }
@@ -82,7 +76,7 @@ final class SnapshotReceiverTest {
         Path received = Files.createDirectories(data.tmpFolder().resolve("snapshot-a"));
         Files.createSymbolicLink(received.resolve("snapshot.1_7"), received.resolve("lost"));
 
-        assertThatThrownBy(() -> receiver.receive(ratis(() -> ends.add(Fatal.Cause.DEFECT)), chunk(1, true)))
+        assertThatThrownBy(() -> receiver.receive(chunk(1, true), ratis(() -> ends.add(Fatal.Cause.DEFECT))))
                 .hasMessageContaining("snapshot.1_7");
         assertThatThrownBy(snapshots::beginInstall).hasMessageContaining("snapshot.1_7");
         assertThat(ends).isEmpty();
@@ -94,7 +88,7 @@ final class SnapshotReceiverTest {
                 Files.createDirectories(data.tmpFolder().resolve("snapshot-a")).resolve("snapshot.1_7"), "half");
         Path draft = Files.writeString(data.tmpFolder().resolve("snapshot.1_8"), "of this node");
 
-        receiver.receive(ratis(() -> {}), chunk(0, false));
+        receiver.receive(chunk(0, false), ratis(() -> {}));
 
         assertThat(data.tmpFolder()).isDirectoryContaining(draft::equals);
         assertThat(data.tmpFolder().resolve("snapshot-a")).doesNotExist();
@@ -104,13 +98,12 @@ final class SnapshotReceiverTest {
         void run() throws IOException;
     }
 
-    private static RaftServer ratis(Step step) {
-        return (RaftServer) Fake.of(
-                Map.of("installSnapshot", arguments -> {
-                    step.run();
-                    return InstallSnapshotReplyProto.getDefaultInstance();
-                }),
-                RaftServer.class);
+    private static CheckedFunction<InstallSnapshotRequestProto, InstallSnapshotReplyProto, IOException> ratis(
+            Step step) {
+        return chunk -> {
+            step.run();
+            return InstallSnapshotReplyProto.getDefaultInstance();
+        };
     }
 
     private static InstallSnapshotRequestProto chunk(int index, boolean last) {
