@@ -52,7 +52,7 @@ final class FollowerScenario implements Scenario<FollowerOperation> {
         this.pair = pair;
         peers().forEach(peer -> {
             // If the node is elected, it commits nothing, so that each later leader may replace its entries.
-            peer.storeEntries(false);
+            peer.pauseDisk();
             pair.stream().filter(FollowerOperation::isOfLeader).forEach(leader -> peer.voteForAnother(leader.term));
         });
     }

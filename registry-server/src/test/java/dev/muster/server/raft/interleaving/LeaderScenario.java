@@ -85,7 +85,7 @@ final class LeaderScenario implements Scenario<LeaderScenario.Operation> {
             case SUCCESSOR -> calls.add(sendEntryOfSuccessor());
             case REELECTION ->
                 calls.add(sendEntryOfSuccessor().thenCompose(stored -> {
-                    peers().forEach(peer -> peer.storeEntries(false));
+                    peers().forEach(ScriptedPeer::pauseDisk);
                     return node.send(node.messages.handOver(3, last(successor)));
                 }));
             case RESIGNATION -> calls.add(node.call(this::resign));
@@ -148,7 +148,7 @@ final class LeaderScenario implements Scenario<LeaderScenario.Operation> {
     @Override
     public void checkAtEnd() throws Exception {
         node.awaitAnswers();
-        peers().forEach(peer -> peer.storeEntries(true));
+        peers().forEach(ScriptedPeer::resumeDisk);
         CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new)).get(Hang.SECONDS, SECONDS);
         if (write != null) {
             checkWrite(write.handle((result, failure) -> failure).get(Hang.SECONDS, SECONDS));

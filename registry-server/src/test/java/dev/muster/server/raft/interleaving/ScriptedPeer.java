@@ -33,15 +33,13 @@ final class ScriptedPeer implements Closeable {
     private final Set<LogEntryProto> received = new HashSet<>();
     private long term = 1;
     private long commitIndex = -1;
-    private boolean storesEntries = true;
+    private volatile CompletableFuture<?> disk = CompletableFuture.completedFuture(null);
 
     ScriptedPeer(RaftPeer self, List<LogEntryProto> log) throws IOException {
         this.self = self;
         this.log = new ArrayList<>(log);
-        this.port = new PeerServer(
-                PeerLinkFactory.parseAddress(self.getAddress()),
-                PeerSecurity.PLAINTEXT,
-                frame -> CompletableFuture.completedFuture(answer(frame)));
+        this.port =
+                new PeerServer(PeerLinkFactory.parseAddress(self.getAddress()), PeerSecurity.PLAINTEXT, this::answer);
         port.start();
     }
 
@@ -58,9 +56,13 @@ final class ScriptedPeer implements Closeable {
         log.addAll(newLog);
     }
 
-    /** While it stores no entries, this member answers only heartbeats and votes. */
-    synchronized void storeEntries(boolean stores) {
-        storesEntries = stores;
+    /** Until {@link #resumeDisk}, this member answers only heartbeats and votes. */
+    void pauseDisk() {
+        disk = new CompletableFuture<>();
+    }
+
+    void resumeDisk() {
+        disk.complete(null);
     }
 
     synchronized List<LogEntryProto> log() {
@@ -77,10 +79,11 @@ final class ScriptedPeer implements Closeable {
         return Set.copyOf(received);
     }
 
-    private synchronized MessageLite answer(Frame frame) throws IOException {
+    private synchronized CompletableFuture<? extends MessageLite> answer(Frame frame) throws IOException {
         return switch (frame.kind()) {
-            case REQUEST_VOTE -> vote(frame.message(RequestVoteRequestProto.parser()));
-            case APPEND_ENTRIES -> append(frame.message(AppendEntriesRequestProto.parser()));
+            case REQUEST_VOTE ->
+                CompletableFuture.completedFuture(vote(frame.message(RequestVoteRequestProto.parser())));
+            case APPEND_ENTRIES -> receive(frame.message(AppendEntriesRequestProto.parser()));
             default -> throw new IOException("not scripted: " + frame.kind());
         };
     }
@@ -97,15 +100,18 @@ final class ScriptedPeer implements Closeable {
                 .build();
     }
 
-    private AppendEntriesReplyProto append(AppendEntriesRequestProto request) throws IOException {
+    private CompletableFuture<AppendEntriesReplyProto> receive(AppendEntriesRequestProto request) {
         received.addAll(request.getEntriesList());
+        return request.getEntriesCount() == 0
+                ? CompletableFuture.completedFuture(append(request))
+                : disk.thenApply(works -> append(request));
+    }
+
+    private synchronized AppendEntriesReplyProto append(AppendEntriesRequestProto request) {
         if (request.getLeaderTerm() < term) {
             return reply(AppendResult.NOT_LEADER, log.size());
         }
         term = request.getLeaderTerm();
-        if (request.getEntriesCount() > 0 && !storesEntries) {
-            throw new IOException("the disk hangs");
-        }
         int next = request.hasPreviousLog() ? (int) request.getPreviousLog().getIndex() + 1 : 0;
         if (next > log.size()
                 || (next > 0

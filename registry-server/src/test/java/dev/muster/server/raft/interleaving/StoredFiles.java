@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -21,11 +23,7 @@ import org.apache.ratis.util.SizeInBytes;
 /** Reads what a node would find in its data directory after a kill. Takes no lock of the node. */
 record StoredFiles(Path data, RaftServer.Division division) {
     Optional<VoteRecord> vote() throws IOException {
-        return VoteRecord.read(division.getRaftStorage()
-                .getStorageDir()
-                .getCurrentDir()
-                .toPath()
-                .resolve(VoteStore.RATIS_FILE));
+        return VoteRecord.read(groupFolder().resolve(VoteStore.RATIS_FILE));
     }
 
     Optional<VoteRecord> copyOfVote() throws IOException {
@@ -34,7 +32,7 @@ record StoredFiles(Path data, RaftServer.Division division) {
 
     List<LogEntryProto> log() throws IOException {
         List<LogEntryProto> entries = new ArrayList<>();
-        for (LogSegmentPath segment : LogSegmentPath.getLogSegmentPaths(division.getRaftStorage())) {
+        for (LogSegmentPath segment : segments()) {
             LogSegment.readSegmentFile(
                     segment.getPath().toFile(),
                     segment.getStartEnd(),
@@ -44,6 +42,21 @@ record StoredFiles(Path data, RaftServer.Division division) {
                     entries::add);
         }
         return entries;
+    }
+
+    /** Omits a segment that is just being created, because {@code matchLogSegment} would delete the empty file. */
+    private List<LogSegmentPath> segments() throws IOException {
+        try (Stream<Path> files = Files.list(groupFolder())) {
+            return files.filter(file -> file.toFile().length() > 0)
+                    .map(LogSegmentPath::matchLogSegment)
+                    .filter(Objects::nonNull)
+                    .sorted(Comparator.comparing(LogSegmentPath::getStartEnd))
+                    .toList();
+        }
+    }
+
+    private Path groupFolder() {
+        return division.getRaftStorage().getStorageDir().getCurrentDir().toPath();
     }
 
     /** The positions of the snapshots, also of those that an installation has moved aside. */
