@@ -5,13 +5,11 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Comparator;
 import java.util.UUID;
 
 /**
@@ -96,16 +94,14 @@ public final class DurableFile {
         Files.delete(file);
     }
 
-    /** Deletes the folder and its content if it exists. */
+    /**
+     * Deletes the folder and its content if it exists. Follows no link in it and enters no mount, even if another user
+     * changes it meanwhile, so root can call this if no other user can change the path to the folder.
+     *
+     * @throws IOException before anything is deleted, if the folder is a mount point or contains one
+     */
     public static void deleteFolder(Path folder) throws IOException {
-        if (Files.notExists(folder, LinkOption.NOFOLLOW_LINKS)) {
-            return;
-        }
-        try (var entries = Files.walk(folder)) {
-            for (Path path : entries.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        }
+        TreeDeletion.delete(folder);
     }
 
     /** Fsyncs the file. */

@@ -5,7 +5,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -17,7 +16,6 @@ import java.nio.file.SecureDirectoryStream;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -135,25 +133,6 @@ final class PinnedDirectory implements Closeable {
         } catch (NoSuchFileException missing) {
             // Already deleted.
         }
-    }
-
-    /** Deletes a file, a link, or a directory with up to {@code levels} levels. */
-    void deleteTree(Path name, int levels) throws IOException {
-        if (!attributes(name).isDirectory()) {
-            delete(name);
-            return;
-        }
-        if (levels == 0) {
-            throw new FileSystemException(path.resolve(name).toString(), null, "is nested too deeply");
-        }
-        try (PinnedDirectory child = enter(name)) {
-            for (Path entry : child.stream) {
-                child.deleteTree(Objects.requireNonNull(entry.getFileName()), levels - 1);
-            }
-        } catch (DirectoryIteratorException e) {
-            throw new IOException("cannot list " + path.resolve(name), e);
-        }
-        stream.deleteDirectory(name);
     }
 
     @Override

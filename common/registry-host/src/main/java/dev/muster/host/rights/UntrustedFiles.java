@@ -21,9 +21,6 @@ public final class UntrustedFiles {
     /** The files as the keeper sees them. */
     public static final UntrustedFiles HOST = new UntrustedFiles(ResolvedPath.HOST_ROOT);
 
-    /** The maximum depth of a tree that {@link #deleteTree} deletes. Each level needs a file descriptor. */
-    private static final int MAX_TREE_DEPTH = 32;
-
     private final Path root;
 
     private UntrustedFiles(Path root) {
@@ -141,11 +138,6 @@ public final class UntrustedFiles {
         } else if (Files.exists(onHost(file), LinkOption.NOFOLLOW_LINKS)) {
             change(file, PinnedDirectory::delete);
         }
-    }
-
-    /** Deletes a directory of the host with its content. Follows no link in it, even if a user changes it meanwhile. */
-    public static void deleteTree(Path tree) throws IOException {
-        HOST.change(tree, (directory, name) -> directory.deleteTree(name, MAX_TREE_DEPTH));
     }
 
     private interface Change {

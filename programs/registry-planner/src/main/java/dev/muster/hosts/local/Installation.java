@@ -2,6 +2,7 @@
 package dev.muster.hosts.local;
 
 import dev.muster.files.DurableFile;
+import dev.muster.files.MountPoints;
 import dev.muster.host.layout.HostFile;
 import dev.muster.host.layout.Ownership;
 import dev.muster.host.rights.ResolvedPath;
@@ -172,7 +173,7 @@ public record Installation(LocalHost host) {
      */
     private void unpack(InputStream archive) throws IOException {
         Path work = home().resolveSibling("." + host.release() + ".new");
-        deleteForeignTree(work);
+        DurableFile.deleteFolder(work);
         Files.createDirectories(host.system().path("opt"));
         Path fresh = OwnedFiles.createPrivateDirectory(work).resolve("new");
         try {
@@ -183,6 +184,7 @@ public record Installation(LocalHost host) {
             }
             host.command("sync", "-f", "--", fresh).runSilently();
             if (Files.exists(directory(), LinkOption.NOFOLLOW_LINKS)) {
+                MountPoints.requireNoneIn(directory());
                 DurableFile.move(directory(), work.resolve("old"));
                 host.reply()
                         .output("warning: other users could change " + directory()
@@ -191,16 +193,8 @@ public record Installation(LocalHost host) {
             }
             DurableFile.move(fresh, directory());
         } finally {
-            deleteForeignTree(work);
+            DurableFile.deleteFolder(work);
         }
-    }
-
-    /**
-     * Deletes a tree that another user may be able to change, such as an old copy of the release. Unlike a traversal by
-     * path names, {@code rm} does not follow a symbolic link that appears during the deletion.
-     */
-    private void deleteForeignTree(Path tree) throws IOException {
-        host.command("rm", "-rf", "--", tree).runSilently();
     }
 
     /** Warns of each release that other users can change. It is not replaced, because programs may run from it, and this program has no copy. */

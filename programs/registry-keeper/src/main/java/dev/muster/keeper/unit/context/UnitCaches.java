@@ -3,7 +3,6 @@ package dev.muster.keeper.unit.context;
 
 import dev.muster.files.DurableFile;
 import dev.muster.host.rights.ResolvedPath;
-import dev.muster.host.rights.UntrustedFiles;
 import dev.muster.host.rights.UserIds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -100,7 +99,7 @@ public final class UnitCaches {
             DurableFile.deleteFolder(ofKeepersUser.resolve(unit));
             if (UserIds.keeperIsRoot() && Files.exists(ofOtherUsers.resolve(unit), LinkOption.NOFOLLOW_LINKS)) {
                 requireOnlyRoot(ResolvedPath.withContent(ofOtherUsers));
-                UntrustedFiles.deleteTree(ofOtherUsers.resolve(unit));
+                DurableFile.deleteFolder(ofOtherUsers.resolve(unit));
             }
         } catch (IOException | UncheckedIOException e) {
             LOG.warn("cannot delete the cache directory of {}; delete it by hand: {}", unit, e.toString());
