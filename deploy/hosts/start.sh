@@ -7,7 +7,8 @@ cd /
 umask 022
 export SSH_CONNECTION="$*"
 
-# Has a directory for each build of the program. Only root can create it, and a reboot deletes it.
+# Has a directory for each build of the program. Only root can create it, and a reboot deletes it. It contains
+# only what "unpack" has put there, so rm can meet no data of a user.
 builds=/run/muster-hosts
 
 # Prints a line for the operator's machine. The login may have printed a text without a line feed.
@@ -57,7 +58,8 @@ start() {
   [[ -d $build ]] || unpack "$bytes"
   touch -c "$build"
   exec 9<"$build"
-  flock -s 9
+  # Does not wait, because each user can lock this directory. While another one does, "unpack" cannot delete it either.
+  flock -n -s 9 || true
   # Nothing but the answers may reach standard output.
   exec "$java" -XX:+UseSerialGC -Xmx512m -XX:-UsePerfData -Xlog:disable -XX:+DisplayVMOutputToStderr -cp "$build/*" \
     dev.muster.hosts.request.HostSession "$marker"
