@@ -125,6 +125,19 @@ final class DebianPackageIT {
                 .isEmpty();
     }
 
+    @Test
+    void purgeEntersNoMount() throws Exception {
+        debian.install(Debian.PACKAGE);
+        debian.succeeds("""
+                mkdir /srv/disk /srv/logs /var/lib/muster-keeper/logs; touch /srv/disk/data /srv/logs/data
+                mount --bind /srv/disk /var/lib/muster; mount --bind /srv/logs /var/lib/muster-keeper/logs""");
+
+        assertThat(debian.answer("dpkg --purge muster", QUESTION, "yes"))
+                .contains("/var/lib/muster stays", "/var/lib/muster-keeper stays");
+
+        debian.succeeds("ls /srv/disk/data /srv/logs/data && test ! -e /etc/muster");
+    }
+
     /** Starts the node with the command of its unit, and returns its process when it serves. */
     private String startNode() throws Exception {
         debian.succeeds("""
