@@ -327,10 +327,9 @@ final class HostsOperateIT {
 
     private void assertIsGone(String service) throws Exception {
         for (String host : List.of("delta", "epsilon")) {
-            assertThat(
-                            rack.succeeds(
-                                    host,
-                                    "getent passwd; getent group; ls /etc/muster/deployed /etc/muster/keeper /opt/muster-releases /var/lib/muster-homes"))
+            assertThat(rack.succeeds(
+                            host,
+                            "ls /etc/muster/deployed /etc/muster/keeper /opt/muster-releases /var/lib/muster-homes"))
                     .doesNotContain(service);
         }
         assertThat(operate("ls tls; muster access ls; muster access roles; muster ps; muster problems"))

@@ -221,11 +221,11 @@ final class ReleaseSteps {
         change(AnswerTopic.SWITCH, host, Call.of(new ServiceChange.RestartService(service, operator())));
     }
 
-    void remove(String host, boolean deletesData) {
+    void remove(String host, boolean deletesHome, boolean hasConsent) {
         change(
                 AnswerTopic.SWITCH,
                 host,
-                Call.of(new ServiceChange.RemoveService(service, user, deletesData, operator())));
+                Call.of(new ServiceChange.RemoveService(service, user, deletesHome, hasConsent, operator())));
     }
 
     private ServiceSettings settings() {
@@ -260,6 +260,7 @@ final class ReleaseSteps {
                     CommandFailure.INCOMPLETE,
                     host + ": cannot note the end of the command: " + answer.errorText() + ". Run this command again");
         }
+        answer.errors().forEach(line -> context.terminal().printError(host + ": " + line));
     }
 
     private void requireLock() {

@@ -117,7 +117,7 @@ final class StepExecutor {
             case Question.AskRollback step -> releases.rollBack(on.getFirst(), step.release(), step.former());
             case Question.AskVerify step -> releases.verify(on.getFirst(), step.release());
             case Question.AskRestart _ -> releases.restart(on.getFirst());
-            case Question.AskRemove step -> releases.remove(on.getFirst(), step.deletesData());
+            case Question.AskRemove step -> releases.remove(on.getFirst(), step.deletesHome(), step.hasConsent());
             case Question.AskDismiss step -> releases.dismiss(on.getFirst(), step.endpoints(), step.keepers());
             case Question.AskReturn step -> releases.takeBack(on.getFirst(), step.former());
         }

@@ -92,16 +92,18 @@ final class Undeployment {
     }
 
     private boolean removes(ServiceState host) {
-        boolean deletesData = !request.serviceOptions().keepsData();
+        boolean deletesHome = !request.serviceOptions().keepsData();
         if (request.dryRun()) {
             plan.print("drain and stop " + name + " on " + host.host()
-                    + ", and delete its releases, secrets and certificate"
-                    + (deletesData ? ", its user, and " + home() : ""));
+                    + ", and delete its releases, secrets, heap dumps and certificate"
+                    + (deletesHome ? ", and " + home() : ""));
             return true;
         }
         plan.say("removing " + name + " from " + host.host());
+        // The question names only the hosts that had data, so its answer counts for no other host.
+        boolean hasConsent = request.serviceOptions().isConfirmed() || host.hasData();
         return ServiceState.isComplete(
-                plan.askOne(AnswerTopic.SWITCH, host.host(), new Question.AskRemove(deletesData)));
+                plan.askOne(AnswerTopic.SWITCH, host.host(), new Question.AskRemove(deletesHome, hasConsent)));
     }
 
     private Facts dismiss(List<Host> hosts) {

@@ -25,8 +25,9 @@ final class DeployedService {
     final Set<String> kept = new TreeSet<>();
     final Set<String> keyspaces = new TreeSet<>();
 
-    boolean hasUser;
+    boolean hasHome;
     boolean hasData;
+    boolean savesDataAtItsStop;
     int restarts;
 
     /** Whether the command of {@code --verify} rejects a release on this host, and the releases that it has seen. */
@@ -64,7 +65,7 @@ final class DeployedService {
         facts.add("secrets " + accepted.orElse(secrets));
         facts.add(accepted.isPresent() ? "staged" : "");
         facts.add(kept.isEmpty() && certificate.isEmpty() ? "" : "installed");
-        facts.add(hasUser ? "home" : "");
+        facts.add(hasHome ? "home" : "");
         facts.add(hasData ? "data" : "");
         facts.addAll(claims);
         facts.addAll(COMPLETE);
@@ -82,7 +83,7 @@ final class DeployedService {
             manifest = "";
             return COMPLETE;
         }
-        assertThat(hasUser).as("the service has its user").isTrue();
+        assertThat(hasHome).as("the service has its user").isTrue();
         assertThat(
                         command == Command.DEPLOY
                                 ? kept.contains(release)
@@ -138,15 +139,19 @@ final class DeployedService {
         return failing.contains(running) ? List.of("error") : COMPLETE;
     }
 
-    List<String> remove(boolean deletesData) {
+    List<String> remove(boolean deletesHome, boolean hasConsent) {
+        hasData |= savesDataAtItsStop && !running.equals(ServiceState.NONE);
         var _ = change(Command.ROLLBACK, ServiceState.NONE);
         kept.clear();
         certificate = Optional.empty();
         accepted = Optional.empty();
         secrets = "";
         pending = "";
-        hasData &= !deletesData;
-        hasUser &= !deletesData;
+        if (deletesHome && hasData && !hasConsent) {
+            return List.of("error");
+        }
+        hasData &= !deletesHome;
+        hasHome &= !deletesHome;
         return COMPLETE;
     }
 

@@ -204,6 +204,20 @@ final class ServiceOperationTest {
     }
 
     @Test
+    void consentCountsOnlyForTheHostsThatTheQuestionNames() {
+        site.succeeds(deploy(1));
+        orders("delta").hasData = true;
+        orders("epsilon").savesDataAtItsStop = true;
+        site.confirmsDeletion = true;
+
+        site.ends(PlanBuilder.INCOMPLETE, UNDEPLOY);
+
+        assertThat(both().map(service -> service.hasData)).containsExactly(false, true);
+        site.succeeds(UNDEPLOY);
+        assertIsGone();
+    }
+
+    @Test
     void removalOfAHostDeletesItsNotes() {
         site.succeeds(deploy(1));
         site.succeeds("remove epsilon alpha beta gamma");
@@ -248,7 +262,7 @@ final class ServiceOperationTest {
     }
 
     private void assertIsGone() {
-        assertThat(both()).allMatch(service -> service.running.equals(ServiceState.NONE) && !service.hasUser);
+        assertThat(both()).allMatch(service -> service.running.equals(ServiceState.NONE) && !service.hasHome);
         assertThat(site.admitted).doesNotContain("orders");
         assertThat(site.keys.files).noneMatch(file -> file.startsWith("orders"));
     }

@@ -49,6 +49,8 @@ final class Site {
     Keys keys = new Keys();
     /** Whether hosts confirm a majority that exists. */
     boolean confirmsMajority = true;
+    /** Whether the operator answers the question before a deletion with yes. */
+    boolean confirmsDeletion;
     /** Whether hosts can ask the nodes for their status. */
     boolean canAsk = true;
     /** The number of changes after which the script is killed. */
@@ -411,19 +413,26 @@ final class Site {
                 case "ask_check" -> askService(AnswerTopic.CHECK, hosts, service -> service.check(words.get(0)));
                 case "create_note" -> change(() -> keys.files.add(words.get(0)));
                 case "delete_local_files" -> words.forEach(file -> change(() -> keys.files.remove(file)));
-                case "confirm_deletion" -> throw new Exit(PlanBuilder.REFUSED);
+                case "confirm_deletion" -> {
+                    if (!confirmsDeletion) {
+                        throw new Exit(PlanBuilder.REFUSED);
+                    }
+                }
                 case "ask_verify" -> changeUnit(AnswerTopic.VERIFY, hosts, service -> service.verify(words.get(0)));
                 case "ask_restart" -> changeUnit(AnswerTopic.SWITCH, hosts, DeployedService::restart);
                 case "ask_remove" ->
                     changeUnit(
-                            AnswerTopic.SWITCH, hosts, service -> service.remove(Boolean.parseBoolean(words.get(0))));
+                            AnswerTopic.SWITCH,
+                            hosts,
+                            service -> service.remove(
+                                    Boolean.parseBoolean(words.get(0)), Boolean.parseBoolean(words.get(1))));
                 case "ask_dismiss" -> change(() -> answer(AnswerTopic.DISMISSAL, hosts.get(0).name, dismiss()));
                 case "admit_service", "readmit_service" -> change(() -> admitted.addAll(words));
-                case "prepare_service" -> changeService(hosts, service -> service.hasUser = true);
+                case "prepare_service" -> changeService(hosts, service -> service.hasHome = true);
                 case "install_service_certificate" ->
                     each(hosts, host -> {
                         assertThat(keys.files).contains(words.get(0) + "-key.pem");
-                        assertThat(host.service(words.get(0)).hasUser).isTrue();
+                        assertThat(host.service(words.get(0)).hasHome).isTrue();
                         host.service(words.get(0)).certificate = Optional.of(keys.renewals);
                     });
                 case "note_service_hosts" ->

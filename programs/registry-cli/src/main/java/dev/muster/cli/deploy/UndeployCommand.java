@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
         name = "undeploy",
         header = "Removes a service from its hosts.",
         description =
-                "Drains and stops it, and deletes its releases, secrets, certificate, user and home directory. Asks first if that directory has files. Ends the access of the service after its last host.")
+                "Drains and stops it, and deletes its releases, secrets, heap dumps, certificate and home directory. Asks first if that directory has files. Ends the access of the service after its last host.")
 public final class UndeployCommand implements Callable<Integer> {
     private final Context context;
 
@@ -23,9 +23,7 @@ public final class UndeployCommand implements Callable<Integer> {
     @Option(names = "--yes", description = "Deletes the data without asking.")
     private boolean isConfirmed;
 
-    @Option(
-            names = "--keep-data",
-            description = "Keeps the home directory and the user, which a later deployment uses again.")
+    @Option(names = "--keep-data", description = "Keeps the home directory, which a later deployment uses again.")
     private boolean keepsData;
 
     public UndeployCommand(Context context) {

@@ -56,6 +56,13 @@ record Accounts(LocalHost host) {
         }
     }
 
+    /** Lets the account expire, so that cron and ssh start nothing as this user, or reverses that. Does nothing if there is no such user. */
+    void setExpired(String name, boolean isExpired) throws IOException {
+        if (user(name).isPresent()) {
+            host.command("usermod", "--expiredate", isExpired ? "1" : "", name).runSilently();
+        }
+    }
+
     /** Prepares a program that runs with the rights of a user. */
     Command as(String user, Object... words) {
         return host.command("runuser", "-u", user, "--").and(List.of(words));

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.hosts.local;
 
+import dev.muster.config.FileProblem;
 import dev.muster.files.DurableFile;
+import dev.muster.files.MountPoints;
 import dev.muster.host.control.Attribution;
 import dev.muster.host.layout.HostFile;
 import dev.muster.host.layout.Ownership;
 import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -84,11 +87,18 @@ public record DeployedService(LocalHost host, String name) {
                 : host.accounts().group(user).isPresent();
     }
 
-    /** Creates the user and the directories. Only that user can enter them, and it can write only to its home. */
-    public void prepare(String user) throws IOException {
+    private void requireOwnAccount(String user) throws IOException {
         if (isForeignAccount(user)) {
             throw new RequestFailure(
                     "there is a user or group " + user + " that hosts.sh has not created (expected: none)");
+        }
+    }
+
+    /** Creates the user and the directories. Only that user can enter them, and it can write only to its home. */
+    public void prepare(String user) throws IOException {
+        requireOwnAccount(user);
+        if (!isInstalled()) {
+            host.accounts().setExpired(user, false);
         }
         Path home = home();
         host.accounts().create(user, home, "--comment", comment());
@@ -107,8 +117,8 @@ public record DeployedService(LocalHost host, String name) {
         return Files.exists(ownDirectory()) || Files.exists(releases().directory());
     }
 
-    boolean hasHomeOrUser(String user) throws IOException {
-        return Files.exists(home()) || host.accounts().user(user).isPresent();
+    boolean hasHome() {
+        return Files.exists(home());
     }
 
     boolean hasData() throws IOException {
@@ -121,36 +131,38 @@ public record DeployedService(LocalHost host, String name) {
     }
 
     /**
-     * Drains and removes the unit, and deletes its files. If the data is kept, the service's user is kept too, because
-     * a later account could otherwise get the same user id and own the data.
+     * Drains and removes the unit, and deletes its files. The user stays, because a later account could otherwise get
+     * the same id, and own the files that the service has left anywhere on the host.
+     *
+     * @param hasConsent whether the operator has agreed to the loss of files in the home directory
      */
-    public void remove(String user, boolean deletesData, Attribution by) throws IOException {
-        if (isForeignAccount(user)) {
-            throw new RequestFailure(
-                    "there is a user or group " + user + " that hosts.sh has not created (expected: none)");
-        }
+    public void remove(String user, boolean deletesHome, boolean hasConsent, Attribution by) throws IOException {
+        requireOwnAccount(user);
         releases().returnTo(ServiceReleases.NONE, false, by);
-        delete(releases().directory(), ownDirectory());
-        if (deletesData) {
-            delete(home());
-            if (host.accounts().user(user).isPresent()) {
-                host.command("userdel", user).runSilently();
-            }
-            // On some systems, userdel leaves the group, which a later deployment would take for a foreign one.
-            if (host.accounts().group(user).isPresent()) {
-                host.command("groupdel", user).runSilently();
-            }
+        unit().deleteHeapDumps();
+        DurableFile.deleteFolder(ownDirectory());
+        DurableFile.deleteFolder(releases().directory());
+        if (deletesHome) {
+            host.accounts().setExpired(user, true);
+            deleteHome(hasConsent);
         }
     }
 
-    /**
-     * Deletes directories with {@code rm}. Unlike a traversal by path names, rm does not follow a symbolic link that
-     * the service creates during the deletion. It fails rather than delete the content of a mounted file system.
-     */
-    private void delete(Path... directories) throws IOException {
-        host.command("rm", "-rf", "--one-file-system", "--")
-                .and(List.of(directories))
-                .runSilently();
+    /** Without consent, deletes only an empty directory: the service may have written files since the survey, or while it stopped. */
+    private void deleteHome(boolean hasConsent) throws IOException {
+        try {
+            MountPoints.requireNoneIn(home());
+            if (hasConsent) {
+                DurableFile.deleteFolder(home());
+            } else {
+                Files.deleteIfExists(home());
+            }
+        } catch (DirectoryNotEmptyException e) {
+            throw new RequestFailure(name + " is stopped, and has left files in " + home()
+                    + " (expected: --yes to delete them, or --keep-data)");
+        } catch (IOException e) {
+            throw new RequestFailure(FileProblem.text(e) + ", or use --keep-data");
+        }
     }
 
     /** Installs the certificate and the key. Running processes use them for new connections. The certificate comes last, because it shows that the key is there. */

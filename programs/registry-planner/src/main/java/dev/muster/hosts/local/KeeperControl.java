@@ -19,6 +19,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -33,6 +34,7 @@ public record KeeperControl(LocalHost host) {
     private static final int MAX_PID_BYTES = 64;
 
     private static final Pattern HOST_OPTION = Pattern.compile("--host[ =](\\S+)");
+    private static final Pattern ARCHIVE_OPTION = Pattern.compile("--archive[ =](?:([\"'])(.+?)\\1|(\\S+))");
     private static final Pattern VALID_NAME = Pattern.compile("[a-z0-9](([a-z0-9_-]|\\.[a-z0-9_-])*\\.?[a-z0-9])?");
 
     /**
@@ -226,6 +228,14 @@ public record KeeperControl(LocalHost host) {
         Matcher option = HOST_OPTION.matcher(host.keeperFiles().command());
         String hostname = host.system().hostname().toLowerCase(Locale.ROOT);
         return option.find() ? option.group(1) : VALID_NAME.matcher(hostname).matches() ? hostname : "host";
+    }
+
+    /** Returns the directory in which the keeper stores the bundles of incidents. */
+    Path archive() throws IOException {
+        Matcher option = ARCHIVE_OPTION.matcher(host.keeperFiles().command());
+        return option.find()
+                ? Path.of(Objects.requireNonNullElse(option.group(2), option.group(3)))
+                : host.path(HostFile.KEEPER_DATA).resolve("bundles");
     }
 
     boolean isListed() throws IOException {

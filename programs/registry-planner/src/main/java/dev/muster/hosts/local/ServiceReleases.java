@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.hosts.local;
 
+import dev.muster.config.FileProblem;
 import dev.muster.config.YamlDocument;
 import dev.muster.files.DurableFile;
+import dev.muster.files.MountPoints;
 import dev.muster.host.control.Attribution;
 import dev.muster.host.layout.HostFile;
 import dev.muster.hosts.files.FileTree;
@@ -13,6 +15,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -100,7 +103,7 @@ public record ServiceReleases(LocalHost host, DeployedService service) {
         if (service.isInstalled()) {
             reply.output("installed");
         }
-        if (service.hasHomeOrUser(user)) {
+        if (service.hasHome()) {
             reply.output("home");
         }
         if (service.hasData()) {
@@ -143,7 +146,7 @@ public record ServiceReleases(LocalHost host, DeployedService service) {
             }
             host.command("sync", "-f", "--", draft).runSilently();
             if (Files.exists(directoryOf(release), LinkOption.NOFOLLOW_LINKS)) {
-                DurableFile.move(directoryOf(release), draft.resolve("damaged"));
+                discard(release);
             }
             DurableFile.move(fresh, directoryOf(release));
         } finally {
@@ -152,15 +155,27 @@ public record ServiceReleases(LocalHost host, DeployedService service) {
     }
 
     /**
-     * Deletes the temporary release directories. The service may be able to write there, if an operator has given it a
-     * directory inside a release. So this uses {@code rm}, which unlike a traversal by path names follows no symbolic
-     * link that appears during the deletion.
+     * Turns a release into a draft, so that an interrupted deletion leaves no partial release under its id. Fails if it
+     * contains a mount, which would move with it.
      */
+    private void discard(String release) throws IOException {
+        MountPoints.requireNoneIn(directoryOf(release));
+        DurableFile.move(directoryOf(release), directory().resolve(DRAFT + UUID.randomUUID()));
+    }
+
+    /** Deletes the temporary release directories. One that cannot be deleted hinders no deployment, and is only reported. */
     private void deleteDrafts() throws IOException {
-        List<Path> drafts = OwnedFiles.list(directory(), DRAFT + "*");
-        if (!drafts.isEmpty()) {
-            host.command("rm", "-rf", "--").and(drafts).runSilently();
+        for (Path draft : OwnedFiles.list(directory(), DRAFT + "*")) {
+            try {
+                DurableFile.deleteFolder(draft);
+            } catch (IOException e) {
+                reportKept(e);
+            }
         }
+    }
+
+    private void reportKept(IOException cause) {
+        host.reply().error("an old release stays until a later deployment can delete it: " + FileProblem.text(cause));
     }
 
     /** Validates a manifest, and prints its warnings. */
@@ -234,19 +249,19 @@ public record ServiceReleases(LocalHost host, DeployedService service) {
                 .run();
     }
 
-    /**
-     * Records the end of a command, and deletes the surplus releases. Each is renamed first, so that an interrupted
-     * deletion leaves no partial release under its id.
-     */
+    /** Records the end of a command, and deletes the surplus releases as far as it can. */
     public void finish(List<String> surplus, List<String> shared) throws IOException {
         if (Files.isDirectory(directory()) && !shared.equals(service.note(SHARED))) {
             service.writeNote(SHARED, shared);
         }
         service.variables().settle();
         Files.deleteIfExists(service.ownFile(PENDING));
-        deleteDrafts();
         for (String release : surplus) {
-            DurableFile.move(directoryOf(release), directory().resolve(DRAFT + release));
+            try {
+                discard(release);
+            } catch (IOException e) {
+                reportKept(e);
+            }
         }
         deleteDrafts();
     }

@@ -2,17 +2,22 @@
 package dev.muster.hosts.local;
 
 import com.google.gson.JsonParser;
+import dev.muster.files.DurableFile;
 import dev.muster.host.control.Attribution;
 import dev.muster.host.control.Request;
 import dev.muster.host.control.UnitStatus;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The unit of a service on this host, or its copies, as the commands of the keeper show them. */
 public record ServiceUnit(LocalHost host, String name) {
     private static final int ENDPOINTS_CELL = 2;
+    /** The name of a bundle in the archive of the keeper: the time, the unit and the id of the incident. */
+    private static final Pattern BUNDLE = Pattern.compile("[0-9T]+Z_(?<unit>.+)_[^_]+");
 
     private Command keeper(String command) throws IOException {
         return host.muster().command("keeper", command, name);
@@ -46,6 +51,18 @@ public record ServiceUnit(LocalHost host, String name) {
                 .units()) {
             if (isCopy(unit.unit()) && unit.instance().isPresent()) {
                 host.reply().output(endpointsOf(unit.instance().get()));
+            }
+        }
+    }
+
+    /** Deletes the heap dumps of all copies, because they contain the secrets. The rest of each bundle stays. */
+    void deleteHeapDumps() throws IOException {
+        for (Path bundle : OwnedFiles.list(host.keeper().archive(), "*")) {
+            Matcher parts = BUNDLE.matcher(OwnedFiles.nameOf(bundle));
+            if (parts.matches() && isCopy(parts.group("unit"))) {
+                for (Path dump : OwnedFiles.list(bundle, "heap.hprof*")) {
+                    DurableFile.delete(dump);
+                }
             }
         }
     }

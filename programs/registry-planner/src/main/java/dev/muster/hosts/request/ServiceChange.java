@@ -82,10 +82,11 @@ public sealed interface ServiceChange extends HostRequest {
         }
     }
 
-    record RemoveService(String service, String user, boolean deletesData, Attribution by) implements ServiceChange {
+    record RemoveService(String service, String user, boolean deletesHome, boolean hasConsent, Attribution by)
+            implements ServiceChange {
         @Override
         public void run(RequestContext context) throws IOException {
-            context.host().service(service).remove(user, deletesData, by);
+            context.host().service(service).remove(user, deletesHome, hasConsent, by);
         }
     }
 }

@@ -53,8 +53,12 @@ public sealed interface Question extends Step {
     /** Replaces the processes of the service on one host, and answers whether that has succeeded. No dry run has this step. */
     record AskRestart() implements Question {}
 
-    /** Removes the service from one host, and answers whether that has succeeded. No dry run has this step. */
-    record AskRemove(boolean deletesData) implements Question {}
+    /**
+     * Removes the service from one host, and answers whether that has succeeded. No dry run has this step.
+     *
+     * @param hasConsent whether the home directory may be deleted even if it has files when the service has stopped
+     */
+    record AskRemove(boolean deletesHome, boolean hasConsent) implements Question {}
 
     /**
      * Revokes the service's access to the registry, and answers {@code complete}. If the registry knows a unit of the
