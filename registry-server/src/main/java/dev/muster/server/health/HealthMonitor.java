@@ -17,6 +17,7 @@ import dev.muster.server.memory.MemoryMonitor;
 import dev.muster.server.memory.MemoryWarnings;
 import dev.muster.server.metrics.NodeMetrics;
 import dev.muster.server.peer.PeerCalls;
+import dev.muster.server.problem.Causes;
 import dev.muster.server.raft.RaftReplica;
 import dev.muster.server.raft.replication.CommitStall;
 import dev.muster.server.replica.Peer;
@@ -204,6 +205,10 @@ public final class HealthMonitor implements AutoCloseable {
                         ProblemKind.PROBLEM_KIND_CREDENTIAL_EXPIRES,
                         false,
                         node.expiryWarning.get().stream().toList()),
+                CheckWarnings.of(
+                        Causes.ACCESS,
+                        true,
+                        isLeader() ? OpenAccessWarning.of(node.config.tls().mode(), state) : List.of()),
                 CheckWarnings.of("members", false, peers.warnings()),
                 CheckWarnings.of(
                         "slow-disk",

@@ -62,9 +62,11 @@ public final class NodeProblems {
         ProblemKind kind = warnings.kind();
         Severity severity =
                 kind == ProblemKind.PROBLEM_KIND_WRITES_FAIL ? Severity.SEVERITY_CRITICAL : Severity.SEVERITY_WARNING;
-        // A quota problem concerns the whole cluster. Its id names no node, so that it stays the same when the leader
+        // Quota and access concern the whole cluster. Their ids name no node, so that they stay the same when the
+        // leader
         // changes.
-        boolean isOwn = kind != ProblemKind.PROBLEM_KIND_QUOTA;
+        boolean isOwn =
+                kind != ProblemKind.PROBLEM_KIND_QUOTA && !warnings.check().equals(Causes.ACCESS);
         for (int index = 0; index < warnings.texts().size(); index++) {
             String[] parts = warnings.texts().get(index).split("; ", 2);
             add(own((isOwn ? idOf(self) + "/" : "") + warnings.check() + "/" + index, kind, severity)
