@@ -21,7 +21,7 @@ final class GenesisSettings {
      * TLS is restricted to the operator from the start.
      *
      * @param epochId a random number that identifies the first epoch
-     * @param featureLevel the highest feature level that all founders support; 0 if unknown, which selects level 1
+     * @param featureLevel the highest feature level that all founders support
      */
     static Genesis of(ServerConfig config, String clusterId, long epochId, int featureLevel) {
         ServerConfig.Expiry expiry = config.expiry();
@@ -31,7 +31,9 @@ final class GenesisSettings {
                 .setExpiryWindowMillis((int) expiry.window().toMillis())
                 .setHoldMillis((int) expiry.hold().toMillis())
                 .build();
-        int level = Math.max(1, featureLevel);
+        boolean restricts = config.tls().mode() == TlsMode.REQUIRE;
+        // Each release that has TLS also has access control, so no founder that this node can reach lacks that level.
+        int level = restricts ? Math.max(featureLevel, FeatureLevels.ACCESS_CONTROL) : featureLevel;
         return Genesis.newBuilder()
                 .setClusterId(clusterId)
                 .setEpochId(epochId)
@@ -40,8 +42,7 @@ final class GenesisSettings {
                 .setSettings(settings)
                 .setQuotaBytes(HeapShares.defaultQuota(Runtime.getRuntime().maxMemory()))
                 .setLockPauseMillis((int) config.lockPause().toMillis())
-                .setOperatorCertificate(
-                        config.tls().mode() == TlsMode.REQUIRE && level >= FeatureLevels.ACCESS_CONTROL ? OPERATOR : "")
+                .setOperatorCertificate(restricts ? OPERATOR : "")
                 .build();
     }
 }

@@ -284,7 +284,7 @@ public final class MusterServer implements AutoCloseable {
                             Founding.founders(identity),
                             configuredPeers(),
                             GenesisSettings.of(
-                                    config, identity.clusterId(), random.nextLong(), founding.featureLevel())),
+                                    config, identity.clusterId(), random.nextLong(), Founding.featureLevel(identity))),
                     raftOptions(),
                     metrics.raft(),
                     fatal);

@@ -51,7 +51,7 @@ final class PeerRequestHandler implements PeerDirectory {
                 .setClusterId(founding.announcedClusterId(identity))
                 .setLeads(current != null && current.leadership().leads())
                 .setSupportedFeatureLevel(Limits.FEATURE_LEVEL)
-                .setFeatureLevel(featureLevel(current))
+                .setFeatureLevel(featureLevel(current, identity))
                 .setBackup(folder.backupFingerprint())
                 .setReplaced(succession.finding().orElse(""));
         if (identity.phase() == Identity.Phase.MEMBER) {
@@ -65,9 +65,10 @@ final class PeerRequestHandler implements PeerDirectory {
         return answer.build();
     }
 
-    private int featureLevel(@Nullable RaftReplica current) {
+    /** Returns the active feature level. Until the replica knows it, a founder returns the level of the founding, and another node 0. */
+    private static int featureLevel(@Nullable RaftReplica current, Identity identity) {
         int active = current == null ? 0 : current.state().featureLevel();
-        return active == 0 ? founding.featureLevel() : active;
+        return active == 0 && !identity.founders().isEmpty() ? Founding.featureLevel(identity) : active;
     }
 
     /** Returns the members of the cluster. Until the replica knows them, returns the founders recorded in the data folder. */

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>If the data folder belongs to a member of a cluster, the node continues as this member.
  *   <li>If all configured peers answer and none is a member, the nodes found a new cluster. Its id is a hash of all
- *       storage ids, so every founder computes the same id without further messages.
+ *       storage ids, so every founder computes the same id without further messages. Its feature level is the highest that all support.
  *   <li>If a peer is a member of a cluster that lists this storage id, this node is a founder too, but was stopped
  *       before it had recorded that. It continues as a member.
  *   <li>Otherwise the cluster exists and this data folder is new to it. The node asks for admission under its new
@@ -58,15 +58,15 @@ public final class Founding {
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
     private static final Duration REMINDER_INTERVAL = Duration.ofMinutes(10);
 
+    /** The highest feature level of release 0.8.0, the last one that has founded clusters without storing their level. */
+    private static final int UNSTORED_LEVEL = 6;
+
     private final DataFolder folder;
     private final Peer self;
     private final Map<String, Peer> configured;
     private final PeerDiscovery discovery;
     private final BootstrapSetting bootstrap;
     private final Consumer<String> progress;
-
-    /** The initial feature level of the new cluster: the highest level that all founders support. 0 if unknown. */
-    private volatile int featureLevel;
 
     /**
      * Creates the bootstrap of this node.
@@ -100,9 +100,14 @@ public final class Founding {
         return self;
     }
 
-    /** The initial feature level of the cluster; 0 if this process has not founded a cluster. */
-    public int featureLevel() {
-        return featureLevel;
+    /**
+     * The feature level at which the cluster begins if its state is still empty. It is the stored one, because a founder can be restarted
+     * before the first term, and at most that of this release, because a later one may have stored it.
+     */
+    public static int featureLevel(Identity identity) {
+        return identity.foundingLevel() == 0
+                ? UNSTORED_LEVEL
+                : Math.min(identity.foundingLevel(), Limits.FEATURE_LEVEL);
     }
 
     /**
@@ -133,7 +138,7 @@ public final class Founding {
                     .findFirst()
                     .orElse(null);
             if (member != null) {
-                joinClusterOf(member);
+                joinClusterOf(member, answers);
                 continue;
             }
             if (!refuses) {
@@ -228,7 +233,7 @@ public final class Founding {
         }
     }
 
-    private void joinClusterOf(IdentifyResponse member) {
+    private void joinClusterOf(IdentifyResponse member, Map<String, IdentifyResponse> answers) {
         if (member.getFeatureLevel() > Limits.FEATURE_LEVEL) {
             throw new StorageException(
                     Kind.NEWER,
@@ -242,8 +247,8 @@ public final class Founding {
         if (founder) {
             List<Peer> founders =
                     member.getMembersList().stream().map(Founding::peer).toList();
-            featureLevel = member.getFeatureLevel();
-            folder.updateIdentity(member.getClusterId(), Identity.Phase.MEMBER, encode(founders));
+            int level = member.getFeatureLevel() == 0 ? highestCommonLevel(answers) : member.getFeatureLevel();
+            folder.recordFounding(member.getClusterId(), encode(founders), level);
         } else if (!folder.backupFingerprint().isEmpty()) {
             throw new StorageException(
                     Kind.FOREIGN,
@@ -253,7 +258,7 @@ public final class Founding {
         } else {
             progress.accept("cluster " + member.getClusterName() + " exists; requesting admission as " + self.node()
                     + " with storage id " + self.storageId());
-            folder.updateIdentity(member.getClusterId(), Identity.Phase.JOINING, List.of());
+            folder.updateIdentity(member.getClusterId(), Identity.Phase.JOINING);
         }
     }
 
@@ -275,10 +280,14 @@ public final class Founding {
                 UUID.nameUUIDFromBytes(seed.getBytes(StandardCharsets.UTF_8)).toString();
         progress.accept("founding cluster " + folder.identity().clusterName() + " with "
                 + founders.stream().map(Peer::node).collect(Collectors.joining(", ")));
-        featureLevel = answers.values().stream()
+        folder.recordFounding(clusterId, encode(founders), highestCommonLevel(answers));
+    }
+
+    /** The highest feature level that this node and the answering ones support. */
+    private static int highestCommonLevel(Map<String, IdentifyResponse> answers) {
+        return answers.values().stream()
                 .mapToInt(answer -> Math.max(1, answer.getSupportedFeatureLevel()))
                 .reduce(Limits.FEATURE_LEVEL, Math::min);
-        folder.updateIdentity(clusterId, Identity.Phase.MEMBER, encode(founders));
     }
 
     /**
@@ -330,7 +339,7 @@ public final class Founding {
         while (!requestAdmission(request, messages) || !votes.getAsBoolean()) {
             TimeUnit.MILLISECONDS.sleep(RETRY_INTERVAL.toMillis());
         }
-        folder.updateIdentity(identity.clusterId(), Identity.Phase.MEMBER, List.of());
+        folder.updateIdentity(identity.clusterId(), Identity.Phase.MEMBER);
         progress.accept("admitted as a member");
     }
 

@@ -283,7 +283,7 @@ public final class DataFolder implements AutoCloseable {
 
     /**
      * Creates the file {@code waiting} if the folder has never had data of a cluster. The file tells scripts and {@code muster
-     * backup restore} that emptying the folder loses nothing. {@link #updateIdentity} removes it.
+     * backup restore} that emptying the folder loses nothing. Founding or joining a cluster removes it.
      */
     public void markWaiting() {
         Path file = root.resolve(WAITING);
@@ -345,18 +345,33 @@ public final class DataFolder implements AutoCloseable {
     }
 
     /**
-     * Stores the progress of the node towards membership durably. Must be called before the node votes for the first
-     * time.
+     * Stores durably, in one write, that the node founds this cluster, with whom and at which feature level. Must be called before the node
+     * votes for the first time.
      */
-    public void updateIdentity(String clusterId, Identity.Phase phase, List<String> founders) {
+    public void recordFounding(String clusterId, List<String> founders, int featureLevel) {
+        storeIdentity(clusterId, Identity.Phase.MEMBER, founders, featureLevel);
+    }
+
+    /** Stores durably how far the node has come in joining a cluster. Must be called before the node votes for the first time. */
+    public void updateIdentity(String clusterId, Identity.Phase phase) {
+        storeIdentity(clusterId, phase, List.of(), 0);
+    }
+
+    private void storeIdentity(String clusterId, Identity.Phase phase, List<String> founders, int foundingLevel) {
         try {
             // Deleted first, so that the waiting mark never exists together with data of a cluster.
             DurableFile.delete(root.resolve(WAITING));
         } catch (IOException e) {
             throw new StorageException(Kind.IO, "cannot delete " + root.resolve(WAITING) + ": " + e, e);
         }
-        identity =
-                new Identity(identity.node(), identity.storageId(), identity.clusterName(), clusterId, phase, founders);
+        identity = new Identity(
+                identity.node(),
+                identity.storageId(),
+                identity.clusterName(),
+                clusterId,
+                phase,
+                founders,
+                foundingLevel);
         try {
             DurableFile.replace(root.resolve("identity"), identity.encode());
         } catch (IOException e) {

@@ -24,9 +24,17 @@ import org.jspecify.annotations.Nullable;
  * @param phase the progress of the node towards membership
  * @param founders the first members, each as {@code node storage-id raft-address client-address}; empty if this node is
  *     not one of them
+ * @param foundingLevel the feature level at which the founders begin; 0 if this node is not one of them, or if a release up to 0.8.0 has
+ *     written the identity
  */
 public record Identity(
-        String node, String storageId, String clusterName, String clusterId, Phase phase, List<String> founders) {
+        String node,
+        String storageId,
+        String clusterName,
+        String clusterId,
+        Phase phase,
+        List<String> founders,
+        int foundingLevel) {
     private static final String FORMAT = "1";
 
     /** The progress of a node towards membership. */
@@ -44,7 +52,7 @@ public record Identity(
     }
 
     static Identity formatted(String node, String storageId, String clusterName) {
-        return new Identity(node, storageId, clusterName, "", Phase.FORMATTED, List.of());
+        return new Identity(node, storageId, clusterName, "", Phase.FORMATTED, List.of(), 0);
     }
 
     boolean matches(String otherNode, String otherClusterName) {
@@ -75,6 +83,7 @@ public record Identity(
         fields.put("cluster", clusterId);
         fields.put("phase", phase.name());
         fields.put("founders", String.join(",", founders));
+        fields.put("founding-level", Integer.toString(foundingLevel));
         String body = fields.entrySet().stream()
                 .map(field -> field.getKey() + "=" + field.getValue() + "\n")
                 .collect(Collectors.joining());
@@ -106,6 +115,7 @@ public record Identity(
                 fields.getOrDefault("cluster-name", ""),
                 fields.getOrDefault("cluster", ""),
                 Phase.valueOf(fields.getOrDefault("phase", Phase.MEMBER.name())),
-                founders);
+                founders,
+                Integer.parseInt(fields.getOrDefault("founding-level", "0")));
     }
 }

@@ -160,7 +160,7 @@ final class FoundingTest {
 
     @Test
     void folderWithQuarantinedDataIsNotMarkedAsWaiting() {
-        folder.updateIdentity("cluster", Identity.Phase.MEMBER, List.of());
+        folder.updateIdentity("cluster", Identity.Phase.MEMBER);
         folder.quarantine("damaged");
         folder.close();
         open();
@@ -191,18 +191,14 @@ final class FoundingTest {
     void foundersBeginAtTheHighestLevelThatAllOfThemSupport() throws InterruptedException {
         others.answers("h2:1", supporting(Limits.FEATURE_LEVEL, "n2"));
         others.answers("h3:1", supporting(Limits.FEATURE_LEVEL, "n3"));
-        Founding founding = founding();
-        founding.decide();
-        assertThat(founding.featureLevel()).isEqualTo(Limits.FEATURE_LEVEL);
+        assertThat(levelAfterARestart()).isEqualTo(Limits.FEATURE_LEVEL);
     }
 
     @Test
     void founderOfTheFirstReleaseKeepsTheClusterAtLevelOne() throws InterruptedException {
         others.answers("h2:1", supporting(Limits.FEATURE_LEVEL, "n2"));
         others.answers("h3:1", empty("n3", "s3"));
-        Founding founding = founding();
-        founding.decide();
-        assertThat(founding.featureLevel()).isEqualTo(1);
+        assertThat(levelAfterARestart()).isEqualTo(1);
     }
 
     @Test
@@ -214,9 +210,40 @@ final class FoundingTest {
                         .setFeatureLevel(Limits.FEATURE_LEVEL)
                         .build());
         others.silent("h3:1", 1000);
-        Founding founding = founding();
-        founding.decide();
-        assertThat(founding.featureLevel()).isEqualTo(Limits.FEATURE_LEVEL);
+        assertThat(levelAfterARestart()).isEqualTo(Limits.FEATURE_LEVEL);
+    }
+
+    @Test
+    void restartedFounderKeepsTheLevelOfItsOldestPeer() throws InterruptedException {
+        others.answers("h2:1", supporting(Limits.FEATURE_LEVEL, "n2"));
+        others.answers("h3:1", supporting(5, "n3"));
+        assertThat(levelAfterARestart()).isEqualTo(5);
+    }
+
+    @Test
+    void founderThatIsToldNoLevelBeginsAtTheHighestThatItsPeersSupport() throws InterruptedException {
+        String ownStorageId = folder.identity().storageId();
+        others.answers(
+                "h2:1",
+                member("n2", "s2", "cluster", "n1", ownStorageId, "n2", "s2", "n3", "s3").toBuilder()
+                        .setSupportedFeatureLevel(Limits.FEATURE_LEVEL)
+                        .build());
+        others.answers("h3:1", supporting(5, "n3"));
+        assertThat(levelAfterARestart()).isEqualTo(5);
+    }
+
+    @Test
+    void levelThatALaterReleaseHasStoredIsLoweredToTheSupportedOne() throws InterruptedException {
+        folder.recordFounding("cluster", List.of("n1 s1 h1:2 h1:1"), Limits.FEATURE_LEVEL + 1);
+        assertThat(levelAfterARestart()).isEqualTo(Limits.FEATURE_LEVEL);
+    }
+
+    /** Decides, and returns the initial feature level that the next process finds in the data folder. */
+    private int levelAfterARestart() throws InterruptedException {
+        founding().decide();
+        folder.close();
+        open();
+        return Founding.featureLevel(founding().decide());
     }
 
     @Test
@@ -290,7 +317,7 @@ final class FoundingTest {
 
     @Test
     void joinFollowsTheLeaderThatARefusalNames() throws InterruptedException {
-        folder.updateIdentity("cluster", Identity.Phase.JOINING, List.of());
+        folder.updateIdentity("cluster", Identity.Phase.JOINING);
         others.joins.put("h2:1", notLeader("h3:1"));
         others.joins.put("h3:1", CompletableFuture.completedFuture(null));
         founding().join(() -> true);
@@ -301,7 +328,7 @@ final class FoundingTest {
 
     @Test
     void nodeIsAMemberWhenItHasItsVote() throws InterruptedException {
-        folder.updateIdentity("cluster", Identity.Phase.JOINING, List.of());
+        folder.updateIdentity("cluster", Identity.Phase.JOINING);
         others.joins.put("h2:1", CompletableFuture.completedFuture(null));
         List<Identity.Phase> before = new ArrayList<>();
         founding().join(() -> {

@@ -17,7 +17,7 @@ final class RemovalDetectorTest {
     private static final List<Peer> PEERS =
             List.of(new Peer("n1", "", "h1:2", "h1:1"), new Peer("n2", "", "h2:2", "h2:1"));
 
-    private final Identity old = new Identity("n1", "old", "c", "cluster", Identity.Phase.MEMBER, List.of());
+    private final Identity old = new Identity("n1", "old", "c", "cluster", Identity.Phase.MEMBER, List.of(), 0);
     private final List<String> asked = new ArrayList<>();
     private final List<String> removals = new ArrayList<>();
     private List<Peer> members = List.of(new Peer("n1", "old", "", ""));

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("system")
 final class RejoinCheckTest {
     private static final Identity SELF =
-            new Identity("n1", "00000000000000a1", "main", "cluster-1", Identity.Phase.MEMBER, List.of());
+            new Identity("n1", "00000000000000a1", "main", "cluster-1", Identity.Phase.MEMBER, List.of(), 0);
 
     private final Map<String, StatusResponse> answers = new HashMap<>();
 

@@ -28,7 +28,7 @@ final class StateComparisonTest {
     private int requests;
     private int differing = -1;
     private final StateComparison comparison = new StateComparison(
-            new Identity("n1", "s1", "c", CLUSTER, Identity.Phase.MEMBER, List.of()),
+            new Identity("n1", "s1", "c", CLUSTER, Identity.Phase.MEMBER, List.of(), 0),
             new StateComparison.Node() {
                 @Override
                 public List<Peer> members() {

@@ -196,7 +196,7 @@ final class DamagedEntryTest {
         Entries.damageBeforeDisk(disk(0));
 
         try (DataFolder folder = DataFolder.open(disk(0), "n1", "test", new Random(1))) {
-            folder.updateIdentity(RaftGroupFixture.CLUSTER, Identity.Phase.MEMBER, List.of());
+            folder.updateIdentity(RaftGroupFixture.CLUSTER, Identity.Phase.MEMBER);
             OfflineStateReader.RecoveredState recovered = OfflineStateReader.read(folder);
 
             assertThat(recovered.damage()).singleElement().asString().contains("is skipped", "wrong checksum");

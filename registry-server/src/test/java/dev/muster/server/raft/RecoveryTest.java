@@ -261,7 +261,7 @@ final class RecoveryTest {
         Path data = root.resolve("disk" + disk);
         if (opened.add(data) && Files.exists(data)) {
             try (DataFolder folder = DataFolder.open(data, "n" + disk, "test", new Random(disk))) {
-                folder.updateIdentity(RaftGroupFixture.CLUSTER, Identity.Phase.MEMBER, List.of());
+                folder.updateIdentity(RaftGroupFixture.CLUSTER, Identity.Phase.MEMBER);
             }
         }
         return DataFolder.openReadOnly(data);

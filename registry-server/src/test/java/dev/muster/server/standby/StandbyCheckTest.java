@@ -251,7 +251,7 @@ final class StandbyCheckTest {
         Node(String name) {
             this.name = name;
             folder = DataFolder.open(root.resolve(name), name, "orders", new Random(1));
-            folder.updateIdentity("first", Phase.MEMBER, List.of());
+            folder.updateIdentity("first", Phase.MEMBER);
             succession = new TakeoverRecord(folder, this);
             StandbySite site =
                     new StandbySite(folder.identity(), List.of("b1:7440"), this::identify, address -> status());

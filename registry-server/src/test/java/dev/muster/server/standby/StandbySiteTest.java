@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 final class StandbySiteTest {
-    private static final Identity SELF = new Identity("n1", "s1", "orders", "old", Identity.Phase.MEMBER, List.of());
+    private static final Identity SELF = new Identity("n1", "s1", "orders", "old", Identity.Phase.MEMBER, List.of(), 0);
 
     private final Map<String, CompletableFuture<Optional<StatusResponse>>> status = new HashMap<>();
     private final Map<String, IdentifyResponse> identities = new HashMap<>();

@@ -31,13 +31,14 @@ final class DataFolderTest {
         try (DataFolder folder = open("n1", "c")) {
             first = folder.identity();
             assertThat(first.phase()).isEqualTo(Identity.Phase.FORMATTED);
-            folder.updateIdentity("cluster-id", Identity.Phase.MEMBER, List.of("n1 a b c", "n2 d e f"));
+            folder.recordFounding("cluster-id", List.of("n1 a b c", "n2 d e f"), 5);
         }
         try (DataFolder folder = DataFolder.open(root, "n1", "c", new Random(43))) {
             assertThat(folder.identity().storageId()).isEqualTo(first.storageId());
             assertThat(folder.identity().clusterId()).isEqualTo("cluster-id");
             assertThat(folder.identity().phase()).isEqualTo(Identity.Phase.MEMBER);
             assertThat(folder.identity().founders()).containsExactly("n1 a b c", "n2 d e f");
+            assertThat(folder.identity().foundingLevel()).isEqualTo(5);
         }
     }
 
@@ -107,7 +108,7 @@ final class DataFolderTest {
     @Test
     void folderOfAnotherMemberIsRefused() {
         try (DataFolder folder = open("n1", "c")) {
-            folder.updateIdentity("cluster-id", Identity.Phase.MEMBER, List.of());
+            folder.updateIdentity("cluster-id", Identity.Phase.MEMBER);
         }
         assertRefused(Kind.FOREIGN, "belongs to node n1 of cluster c, not to node n2 of cluster c", "n2", "c");
         assertRefused(Kind.FOREIGN, "belongs to node n1 of cluster c, not to node n1 of cluster d", "n1", "d");
@@ -125,7 +126,7 @@ final class DataFolderTest {
             assertThat(folder.identity().clusterName()).isEqualTo("muster");
             assertThat(folder.identity().storageId()).isNotEqualTo(storageId);
             assertThat(folder.backupFile()).exists();
-            folder.updateIdentity("cluster-id", Identity.Phase.JOINING, List.of());
+            folder.updateIdentity("cluster-id", Identity.Phase.JOINING);
             Files.createDirectories(folder.raftFolder());
         }
         try (DataFolder folder = DataFolder.open(root, "n4", "muster", new Random(44))) {

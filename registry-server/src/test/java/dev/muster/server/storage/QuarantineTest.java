@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -52,7 +51,7 @@ final class QuarantineTest {
         try (DataFolder folder = open(1)) {
             folder.quarantine("first");
             folder.quarantine("second");
-            folder.updateIdentity("cluster", Identity.Phase.MEMBER, List.of());
+            folder.updateIdentity("cluster", Identity.Phase.MEMBER);
         }
         try (DataFolder folder = open(2)) {
             assertThat(folder.quarantineReport()).endsWith(": second");
@@ -171,7 +170,7 @@ final class QuarantineTest {
     private String createMarkedFolder(String name) throws IOException {
         root = tmp.resolve(name);
         try (DataFolder folder = open(1)) {
-            folder.updateIdentity("cluster", Identity.Phase.MEMBER, List.of());
+            folder.updateIdentity("cluster", Identity.Phase.MEMBER);
             put(folder.raftFolder().resolve("content"));
             put(folder.snapshotFolder().resolve("content"));
             put(folder.eventFolder().resolve("content"));

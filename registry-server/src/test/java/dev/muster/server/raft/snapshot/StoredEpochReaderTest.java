@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,18 +42,18 @@ final class StoredEpochReaderTest {
 
     @Test
     void memberWithoutASnapshotIsInTheFirstEpochAndAJoiningNodeDoesNotKnow() {
-        folder.updateIdentity("c", Phase.JOINING, List.of());
+        folder.updateIdentity("c", Phase.JOINING);
         assertThat(StoredEpochReader.position(folder).map(EpochPosition::ordinal))
                 .isEmpty();
 
-        folder.updateIdentity("c", Phase.MEMBER, List.of());
+        folder.updateIdentity("c", Phase.MEMBER);
         assertThat(StoredEpochReader.position(folder).map(EpochPosition::ordinal))
                 .hasValue(1L);
     }
 
     @Test
     void snapshotOfTheClusterHasItsEpoch() throws IOException {
-        folder.updateIdentity("c", Phase.MEMBER, List.of());
+        folder.updateIdentity("c", Phase.MEMBER);
         write(folder.snapshotFolder().resolve("snapshot.1_1"), "c", 4);
         assertThat(StoredEpochReader.position(folder).map(EpochPosition::ordinal))
                 .hasValue(4L);
@@ -62,7 +61,7 @@ final class StoredEpochReaderTest {
 
     @Test
     void restoredClusterIsOneEpochAfterItsBackup() throws IOException {
-        folder.updateIdentity("new", Phase.MEMBER, List.of());
+        folder.updateIdentity("new", Phase.MEMBER);
         write(folder.backupFile(), "old", 4);
         assertThat(StoredEpochReader.position(folder).map(EpochPosition::ordinal))
                 .hasValue(5L);
