@@ -42,10 +42,11 @@ record AccessSteps(StepContext context) {
     void admitKeepers(String host) {
         CommandFailure failure = new CommandFailure(
                 CommandFailure.INCOMPLETE,
-                "all nodes serve, but the keepers have no access to the registry yet; run this command again");
+                "all nodes serve, but the keepers are not admitted yet; run this command again");
         run(
                 host,
-                new OperatorRequest.AdmitKeepers(context.cluster().operatorFor(host)),
+                new OperatorRequest.AdmitKeepers(
+                        context.cluster().operatorFor(host), context.cluster().endpoints()),
                 context.terminal()::print,
                 failure);
     }

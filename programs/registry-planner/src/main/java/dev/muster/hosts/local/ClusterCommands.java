@@ -7,13 +7,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Asks or changes the cluster from this host, which reaches the nodes even if the operator's machine does not. */
 public record ClusterCommands(LocalHost host) {
     private static final int UNAVAILABLE = 2;
-    private static final Pattern FIRST_LEVEL = Pattern.compile("\"featureLevel\": *\"?(\\d+)");
 
     /** Prints {@code muster status}, and ends with its exit code. */
     public void status() throws IOException {
@@ -58,28 +55,15 @@ public record ClusterCommands(LocalHost host) {
     }
 
     /**
-     * Grants the keeper role to the certificate that all keepers share, unless it has been granted already. Does
-     * nothing at feature level 1, as in a cluster that was restored from a backup of release 0.1.0. Such a cluster has
-     * no roles: everybody with a certificate has access until {@code muster upgrade finish}.
+     * Grants the keeper role to the certificate that all keepers share, unless that certificate is admitted already. Fails, and says what
+     * to do, at feature level 1, which has no roles.
      */
-    public void admitKeepers(PemFiles operator) throws IOException {
+    public void admitKeepers(PemFiles operator, String endpoints) throws IOException {
         try (OperatorSession session = new OperatorSession(host, operator)) {
-            // Problems of the cluster do not matter here: the commands below report their own.
-            Matcher level = FIRST_LEVEL.matcher(String.join(
-                    "\n",
-                    session.command("status", "--timeout", "60s", "--write-out", "json")
-                            .withoutErrors()
-                            .result()
-                            .lines()));
-            if (level.find() && level.group(1).equals("1")) {
-                return;
-            }
             if (session.command("access", "ls", "--timeout", "60s", "--write-out", "simple").result().lines().stream()
                     .noneMatch(line -> line.startsWith("keeper\t") && line.contains("certificate keeper"))) {
-                session.command("access", "grant", "keeper", "keeper", "--timeout", "60s")
-                        .runSilently();
-                session.command("access", "certificate", "keeper", "keeper", "--timeout", "60s")
-                        .runSilently();
+                session.command("tour", "admit", "--endpoints", endpoints, "keeper=keeper")
+                        .run();
             }
         }
     }

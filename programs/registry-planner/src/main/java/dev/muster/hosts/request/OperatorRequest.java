@@ -59,10 +59,10 @@ public sealed interface OperatorRequest extends HostRequest {
         }
     }
 
-    record AdmitKeepers(PemFiles operator) implements OperatorRequest {
+    record AdmitKeepers(PemFiles operator, String endpoints) implements OperatorRequest {
         @Override
         public void run(RequestContext context) throws IOException {
-            context.host().cluster().admitKeepers(operator);
+            context.host().cluster().admitKeepers(operator, endpoints);
         }
     }
 

@@ -471,6 +471,20 @@ final class LocalHostTest {
                 .anyMatch(line -> line.contains("overlong"));
     }
 
+    @Test
+    void admissionOfTheKeepersFailsInAClusterWithoutRoles() throws IOException {
+        program("opt/muster-9/bin/muster", """
+                case $1 in
+                  status) echo '{"featureLevel": 1}' ;;
+                  tour) echo 'run muster upgrade finish' >&2; exit 4 ;;
+                esac""");
+        List<String> lines = new ArrayList<>();
+
+        assertThatThrownBy(() -> host(lines).cluster().admitKeepers(PemFiles.NONE, "alpha:7440"))
+                .isInstanceOf(RequestFailure.class);
+        assertThat(lines).containsExactly("error: run muster upgrade finish");
+    }
+
     /** Writes a file in which the paths of a host lead to the folder. */
     private void write(String file, String text) throws IOException {
         Files.createDirectories(root.resolve(file).getParent());
