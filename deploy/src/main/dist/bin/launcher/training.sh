@@ -16,7 +16,7 @@ exclude_from_training() {
 # Implements "muster archive". Runs two nodes under load. The JVM of the first node and the JVM of a command write
 # archives. The nodes connect to each other with TLS and accept plaintext, so that the archives contain what both need.
 make_archives() {
-  local node port endpoints peers options program name
+  local node port endpoints peers options training program name
   # The settings and certificates of the caller belong to another cluster. An archive has to fit the size of the heap.
   for name in ${!MUSTER_*}; do [[ $name == MUSTER_HEAP ]] || unset "$name"; done
   if ! mkdir -p "$home/cds" 2>/dev/null || [[ ! -w $home/cds ]]; then
@@ -25,6 +25,8 @@ make_archives() {
   fi
   find_java
   use_archives
+  # A later JDK skips an option that it no longer has.
+  training="$quiet -XX:+IgnoreUnrecognizedVMOptions ${no_machine_code[*]}"
   # Global variables, because the trap uses them.
   servers=() work=$(mktemp -d)
   trap end_training EXIT
@@ -39,7 +41,7 @@ make_archives() {
   cd "$home/cds" || exit
   for node in n1 n2; do
     options=-XX:TieredStopAtLevel=1
-    if [[ $node == n1 ]]; then options="$quiet -XX:AOTCacheOutput=server-$archive_name.new $(exclude_from_training)"; fi
+    if [[ $node == n1 ]]; then options="$training -XX:AOTCacheOutput=server-$archive_name.new $(exclude_from_training)"; fi
     MUSTER_JAVA_OPTS=$options "$home/bin/muster" server --node="$node" --data="$work/$node" \
       --listen="127.0.0.1:$((port + 10 * (${node#n} - 1)))" --peers="$peers" \
       --tls.mode=prefer --tls.ca="$work/tls/ca.pem" --tls.cert="$work/tls/$node.pem" --tls.key="$work/tls/$node-key.pem" \
@@ -54,7 +56,7 @@ make_archives() {
   "$home/bin/muster" tour list-classes initialized.new >preload.new 2>"$work/cli.log" || fail_training
   mv -f preload.new "preload-$archive_name.txt"
   # This command uses TLS, and preloads the classes for plaintext.
-  MUSTER_JAVA_OPTS="$quiet -XX:AOTCacheOutput=cli-$archive_name.new" MUSTER_CACERT=$work/tls/ca.pem \
+  MUSTER_JAVA_OPTS="$training -XX:AOTCacheOutput=cli-$archive_name.new" MUSTER_CACERT=$work/tls/ca.pem \
     "$home/bin/muster" services get training --endpoints "$endpoints" >"$work/cli.log" 2>&1 || fail_training
   # The first node loses its leader, so that its archive contains the code of a failover. The write waits for a new leader and fails.
   "$home/bin/muster" leader transfer n2 --endpoints "$endpoints" >"$work/cli.log" 2>&1 || fail_training
