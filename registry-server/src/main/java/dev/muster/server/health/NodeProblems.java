@@ -63,8 +63,7 @@ public final class NodeProblems {
         Severity severity =
                 kind == ProblemKind.PROBLEM_KIND_WRITES_FAIL ? Severity.SEVERITY_CRITICAL : Severity.SEVERITY_WARNING;
         // Quota and access concern the whole cluster. Their ids name no node, so that they stay the same when the
-        // leader
-        // changes.
+        // leader changes.
         boolean isOwn =
                 kind != ProblemKind.PROBLEM_KIND_QUOTA && !warnings.check().equals(Causes.ACCESS);
         for (int index = 0; index < warnings.texts().size(); index++) {

@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -249,11 +248,9 @@ public final class DataFolder implements AutoCloseable {
 
     private static void emptyFolder(Path folder) throws IOException {
         Files.createDirectories(folder);
-        try (var entries = Files.walk(folder)) {
-            for (Path path : entries.sorted(Comparator.reverseOrder()).toList()) {
-                if (!path.equals(folder)) {
-                    Files.delete(path);
-                }
+        try (var entries = Files.list(folder)) {
+            for (Path entry : entries.toList()) {
+                DurableFile.deleteFolder(entry);
             }
         }
     }
