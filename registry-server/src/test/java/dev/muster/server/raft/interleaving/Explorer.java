@@ -8,6 +8,7 @@ import dev.muster.support.Scale;
 import dev.muster.support.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param <O> the operations
  */
 final class Explorer<O> {
+    private static final int SAMPLED_PAIRS = 32;
+
     /** Prepares a new node for a pair. */
     @FunctionalInterface
     interface Setup<O> {
@@ -46,9 +49,11 @@ final class Explorer<O> {
 
     void explore(Stream<List<O>> pairs) throws Exception {
         String selected = System.getProperty("interleaving.pairs", ".*");
+        List<List<O>> tried = new ArrayList<>(pairs.toList());
+        tried.removeIf(pair -> !(pair.get(0) + "," + pair.get(1)).matches(selected));
+        Collections.shuffle(tried, random);
         try {
-            for (List<O> pair : pairs.filter(each -> (each.get(0) + "," + each.get(1)).matches(selected))
-                    .toList()) {
+            for (List<O> pair : tried.subList(0, Scale.of(Math.min(SAMPLED_PAIRS, tried.size()), tried.size()))) {
                 explore(pair);
             }
         } finally {

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.stream.IntStream;
 
 /**
  * Waits until all other threads of this process wait. It asks the kernel, because the JVM shows a woken thread as
@@ -25,7 +26,7 @@ final class Idleness {
         await("all threads wait")
                 .pollInSameThread()
                 .pollInterval(Duration.ofMillis(1))
-                .until(() -> isIdle() && isIdle());
+                .until(() -> IntStream.range(0, 2).allMatch(look -> isIdle()));
     }
 
     /** Only the calling thread is awake. The newest threads come first, because they are most often busy. */

@@ -73,9 +73,7 @@ final class LeaderScenario implements Scenario<LeaderScenario.Operation> {
     @Override
     public void start(Operation operation) {
         switch (operation) {
-            case WRITE ->
-                write = node.call(() -> node.replica.submit(RaftGroupFixture.register("orders", WRITTEN)))
-                        .thenCompose(outcome -> outcome);
+            case WRITE -> write = node.begin(() -> node.replica.submit(RaftGroupFixture.register("orders", WRITTEN)));
             case READ -> read();
             case READ_AFTER_SUCCESSOR -> {
                 electSuccessor();
@@ -95,16 +93,15 @@ final class LeaderScenario implements Scenario<LeaderScenario.Operation> {
     /** A read fails, or sees each write that was acknowledged before it began. */
     private void read() {
         TermIndex acknowledged = last(successor.isEmpty() ? node.n2.log() : successor);
-        calls.add(node.call(() -> node.replica.linearize().handle((done, failure) -> {
-                    if (failure == null) {
-                        var state = node.replica.located();
-                        assertThat(TermIndex.valueOf(state.term(), state.index()))
-                                .as("the state that a linearizable read sees")
-                                .isGreaterThanOrEqualTo(acknowledged);
-                    }
-                    return done;
-                }))
-                .thenCompose(checked -> checked));
+        calls.add(node.begin(() -> node.replica.linearize().handle((done, failure) -> {
+            if (failure == null) {
+                var state = node.replica.located();
+                assertThat(TermIndex.valueOf(state.term(), state.index()))
+                        .as("the state that a linearizable read sees")
+                        .isGreaterThanOrEqualTo(acknowledged);
+            }
+            return null;
+        })));
     }
 
     private void requestVote() {

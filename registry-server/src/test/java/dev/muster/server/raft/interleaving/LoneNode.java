@@ -22,6 +22,8 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -79,6 +81,13 @@ final class LoneNode {
     /** Runs the task on a new thread of the node. */
     <T> CompletableFuture<T> call(Callable<T> task) {
         return start(threads, task);
+    }
+
+    /** Begins the task on a new thread of the node, and returns its outcome. */
+    <T> CompletableFuture<T> begin(Supplier<CompletableFuture<T>> task) {
+        return CompletableFuture.completedFuture(task).thenComposeAsync(Supplier::get, beginning -> {
+            var unused = call(Executors.callable(beginning));
+        });
     }
 
     /** Sends the request to the port of the node. The reply is empty if the node refuses the request. */

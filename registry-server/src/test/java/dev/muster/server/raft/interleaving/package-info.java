@@ -13,7 +13,7 @@
  *       a check which falls into the middle of the other operation. Both steps enter or leave the server lock of Ratis.
  * </ul>
  *
- * <p>The gate tries a seeded sample of each pair, and {@code -Dtest.scale=full} all orders. {@code -Dinterleaving.pairs}
+ * <p>The gate tries a seeded sample of pairs and steps, and {@code -Dtest.scale=full} all orders. {@code -Dinterleaving.pairs}
  * selects pairs by a regular expression, such as {@code APPEND,VOTE}. A failure shows where each thread was held.
  *
  * <p>Not tried: three operations at once, more than two holds, and holds between two reads of memory.
