@@ -13,7 +13,6 @@
   <description>The rules of the Muster registry as a pure function.</description>
 
   <properties>
-    <maven.compiler.release>${services.java.release}</maven.compiler.release>
     <maven.deploy.skip>false</maven.deploy.skip>
   </properties>
 

@@ -13,7 +13,6 @@
   <description>A node of the Muster registry, and an in-memory registry for tests.</description>
 
   <properties>
-    <maven.compiler.release>${services.java.release}</maven.compiler.release>
     <maven.deploy.skip>false</maven.deploy.skip>
     <test.forks>3</test.forks>
     <ratis.version>3.3.1</ratis.version>

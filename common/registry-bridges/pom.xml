@@ -14,7 +14,6 @@
   <description>Lets clients of other registries use a Muster registry.</description>
 
   <properties>
-    <maven.compiler.release>${services.java.release}</maven.compiler.release>
     <maven.deploy.skip>false</maven.deploy.skip>
   </properties>
 

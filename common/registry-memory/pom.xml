@@ -14,7 +14,6 @@
   <description>Bounds the memory that a Muster node spends on its clients.</description>
 
   <properties>
-    <maven.compiler.release>${services.java.release}</maven.compiler.release>
     <maven.deploy.skip>false</maven.deploy.skip>
   </properties>
 

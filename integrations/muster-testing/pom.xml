@@ -14,7 +14,6 @@
   <description>A JUnit extension that runs a Muster registry in the process of a test.</description>
 
   <properties>
-    <maven.compiler.release>${services.java.release}</maven.compiler.release>
     <maven.deploy.skip>false</maven.deploy.skip>
   </properties>
 

@@ -10,27 +10,31 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The libraries and their dependencies run inside a service on Java 17, although the build and the programs need a later JDK. */
+/** The client and its dependencies run inside a service on Java 17, although the build and the nodes need a later JDK. */
 final class OldestJvmIT {
     private static final String SERVICE = """
+            import dev.muster.client.MusterClient;
             import dev.muster.client.ServiceInstance;
-            import dev.muster.junit.MusterExtension;
 
             class Service {
                 public static void main(String[] arguments) {
-                    MusterExtension muster = new MusterExtension();
-                    muster.client().register(ServiceInstance.of("orders", "orders-1").endpoint("grpc", "10.0.0.6", 8080));
-                    String address = muster.await("orders", 1).get(0).endpoint("grpc").address();
-                    System.out.println("Java " + Runtime.version().feature() + " found " + address);
-                    muster.afterEach(null);
+                    try (MusterClient client = MusterClient.builder().endpoints(arguments[0]).connect()) {
+                        client.register(ServiceInstance.of("orders", "orders-1").endpoint("grpc", "10.0.0.6", 8080));
+                        String address = client.lookup("orders").instances().get(0).endpoint("grpc").address();
+                        System.out.println("Java " + Runtime.version().feature() + " found " + address);
+                    }
                 }
             }
             """;
 
+    @RegisterExtension
+    final MusterExtension muster = new MusterExtension();
+
     @Test
-    void aServiceRegistersAtAnEmbeddedNode(@TempDir Path directory) throws Exception {
+    void aServiceRegistersAndFindsItself(@TempDir Path directory) throws Exception {
         Path source = Files.writeString(directory.resolve("Service.java"), SERVICE);
         Path output = directory.resolve("output");
         Process service = new ProcessBuilder(
@@ -39,7 +43,8 @@ final class OldestJvmIT {
                         "-Djava.io.tmpdir=" + directory,
                         "-cp",
                         System.getProperty("java.class.path"),
-                        source.toString())
+                        source.toString(),
+                        muster.endpoint())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
