@@ -5,11 +5,11 @@
 #     cluster-tests/record-fixtures.sh [DISTRIBUTION LIBRARIES]
 #
 # Without arguments it records the release that this checkout has built with the profile "packages", and the logs for the tests in registry-core.
-# DISTRIBUTION is the unpacked distribution of another release, beside its Debian package. LIBRARIES is a folder with the jars of its libraries that
+# DISTRIBUTION is the unpacked distribution of the newest release, beside its Debian package. LIBRARIES is a folder with the jars of its libraries that
 # are not part of the distribution: muster-grpc, muster-shedlock, muster-spring-boot-starter, muster-spring-integration and
 # muster-testing. It also has copies of the folders integrations/python and integrations/nodejs.
-# The files go to src/test/resources/compatibility/VERSION of both modules. The tests have to be compiled before.
-# It also needs what record-installation.sh needs.
+# The files go to src/test/resources/compatibility/VERSION of both modules, and the names of the release before are deleted.
+# The tests have to be compiled before. It also needs what record-installation.sh needs.
 set -euo pipefail
 
 if (($# != 0 && $# != 2)); then
@@ -152,7 +152,7 @@ record_lists() {
   pack manifests manifests
 }
 
-# Programs that are compiled with the libraries of the release, and run with those of later ones.
+# Programs that are compiled with the libraries of the release, and run with those of the next one.
 record_programs() {
   javac --release 17 -proc:none -d "$work/programs" -cp "$home/lib/*:$libraries/*" "$recording"/programs/*.java
   pack programs programs
@@ -592,6 +592,18 @@ search_is_held() {
   muster services ls --write-out simple | awk '$2 == "search" && $3 == $5 { held = 1 } END { exit !held }'
 }
 
+# Tests compare names only with the last release that was recorded. The data of each release stays.
+delete_earlier_names() {
+  local release
+  for release in "${into%/*}"/*; do
+    if [[ $release != "$into" ]]; then
+      rm -f "$release"/{api,chart,checks,command-lines-json,command-lines-simple,commands,exit-codes,hosts,http,installation}.txt \
+        "$release"/{libraries,lock-names,metrics,nodejs,outputs,package,python,report-fields,settings,shapes,sites,spring}.txt \
+        "$release/programs.zip"
+    fi
+  done
+}
+
 into=$here/src/test/resources/compatibility/$(muster version --write-out simple)
 rm -rf "$into"
 mkdir -p "$into"
@@ -623,4 +635,5 @@ record_package
 if (($# == 0)); then
   record_core_logs
 fi
+delete_earlier_names
 du -sh "$into"

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Uses what release 0.2.0 has added: load balancing, and gRPC channels to services. The service that it calls is the
+ * Uses load balancing, and gRPC channels to services. The service that it calls is the
  * registry. Returns what it found.
  */
 public final class ChannelProgram implements Function<String, List<String>> {

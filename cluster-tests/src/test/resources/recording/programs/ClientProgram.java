@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Uses the client and the generated classes as release 0.1.0 has them. Returns what it found in an empty registry. */
+/** Uses the client and the generated classes. Returns what it found in an empty registry. */
 public final class ClientProgram implements Function<String, List<String>> {
     private final List<String> found = new ArrayList<>();
 

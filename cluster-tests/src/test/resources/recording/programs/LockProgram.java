@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Uses locks and elections as release 0.3.0 has them. Returns what it found in an empty registry. */
+/** Uses locks and elections. Returns what it found in an empty registry. */
 public final class LockProgram implements Function<String, List<String>>, Candidate {
     private final CompletableFuture<Long> elected = new CompletableFuture<>();
 

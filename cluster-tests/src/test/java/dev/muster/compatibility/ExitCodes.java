@@ -9,7 +9,7 @@ import java.util.TreeSet;
 /** Lists the exit codes of each program: the number and the name of its meaning. */
 final class ExitCodes {
     private static final Map<String, Class<?>> PROGRAMS = Map.of(
-            "muster", Reflection.movedType("dev.muster.cli.context.ExitCode", "dev.muster.cli.ExitCode"),
+            "muster", Reflection.type("dev.muster.cli.context.ExitCode"),
             "muster server", Reflection.type("dev.muster.server.config.ExitCode"),
             "muster keeper run", Reflection.type("dev.muster.keeper.ExitCode"));
 

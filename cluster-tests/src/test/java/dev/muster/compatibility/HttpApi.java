@@ -29,8 +29,8 @@ final class HttpApi {
     private static final List<String> MONITORING = List.of("/livez", "/metrics", "/readyz");
     /** The status of a node is a type of the document. */
     private static final String STATUS_OF_A_NODE = ".status.";
-    /** What contains the constants of a type: an open list, or a closed one in earlier releases. */
-    private static final List<String> CONSTANTS = List.of("examples", "enum");
+    /** The field with the constants of a type. The list is open. */
+    private static final String CONSTANTS = "examples";
     /** The type of a number that can be unknown, besides its own. */
     private static final String UNKNOWN_VALUE = "null";
 
@@ -121,10 +121,8 @@ final class HttpApi {
         if (schema.has("items")) {
             return types(object(schema, "items")).map(type -> type + "[]");
         }
-        for (String constants : CONSTANTS) {
-            if (schema.has(constants)) {
-                return strings(schema.get(constants));
-            }
+        if (schema.has(CONSTANTS)) {
+            return strings(schema.get(CONSTANTS));
         }
         String format = schema.has("format") ? " " + schema.get("format").getAsString() : "";
         return strings(schema.get("type"))

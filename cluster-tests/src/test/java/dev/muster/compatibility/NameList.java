@@ -11,7 +11,8 @@ import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
 /**
- * Names that the programs and scripts of users depend on. Every later release keeps the names of an earlier one.
+ * Names that the programs and scripts of users depend on. A release keeps those of the previous one, apart from each
+ * {@link DeliberateBreak}.
  *
  * @param file the file with the recorded names
  * @param names lists the names of the release on the class path
@@ -48,11 +49,6 @@ record NameList(String file, Supplier<Set<String>> names, BiPredicate<String, Se
                     ExitCodes::names,
                     NameList::contains,
                     "Scripts and supervisors check it. Keep the number, and use a new number for a new meaning."),
-            new NameList(
-                    "columns.txt",
-                    TableColumns::names,
-                    TableColumns::isKept,
-                    "Scripts cut columns by position. Keep these columns in this order."),
             new NameList(
                     "report-fields.txt",
                     ReportFields::names,

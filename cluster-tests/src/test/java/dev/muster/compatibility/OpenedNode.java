@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.compatibility;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.gson.JsonElement;
+import dev.muster.reserved.FeatureLevels;
 import dev.muster.server.MusterServer;
 import dev.muster.server.config.ServerConfig;
 import dev.muster.server.config.ServerConfigLoader;
@@ -15,6 +18,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /** A node of the current release that runs in the process of the test, on a recorded data folder and a free port. */
 final class OpenedNode implements AutoCloseable {
@@ -48,6 +53,26 @@ final class OpenedNode implements AutoCloseable {
         HttpClient http = HttpClient.newHttpClient();
         await().until(() -> http.send(probe, BodyHandlers.discarding()).statusCode() == 200);
         return node;
+    }
+
+    /**
+     * Starts a node on the data twice. Each time it has to serve at the floor, and to give the recorded answers.
+     *
+     * @param commands runs commands at an endpoint
+     * @param ignored the paths of the fields that may differ
+     */
+    static void assertShows(
+            Path data, Function<String, Answers> commands, Map<String, JsonElement> recorded, Pattern ignored)
+            throws InterruptedException {
+        for (String start : List.of("first start", "second start")) {
+            try (OpenedNode node = open(data)) {
+                Answers answers = commands.apply(node.endpoint());
+                assertThat(answers.to("status").toString())
+                        .as(start)
+                        .contains("\"featureLevel\":" + FeatureLevels.FLOOR);
+                RecordedData.assertSameAnswers(recorded, answers, ignored);
+            }
+        }
     }
 
     int port() {

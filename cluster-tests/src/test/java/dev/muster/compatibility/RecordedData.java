@@ -20,14 +20,15 @@ import dev.muster.config.system.SystemNames;
 import dev.muster.support.Child;
 import dev.muster.support.PortBlock;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -51,56 +52,43 @@ abstract class RecordedData {
     /** A unit gets another automatic port if the keeper of a parallel test uses the recorded one. */
     private static final Pattern CHANGING_OR_PORT = Pattern.compile(CHANGING + "|.*\\.ports\\.http");
 
+    private static final String KEYED = "services get once --all";
     private static final String RESTRICTED = "node-restricted";
     private static final String RESTORED = "node-restored";
     private static final String DEPLOYED = "keeper-deployed";
     private static final String HISTORY = "keeper-history";
     private static final String AFTER_CHANGE = "backup-after-change";
-    /** These print no JSON, or need a keeper or ssh in place of a node. */
-    private static final List<String> WITHOUT_JSON = List.of(
-            "checker",
-            "deploy",
-            "help",
-            "history",
-            "keeper",
-            "logs",
-            "notify",
-            "restart",
-            "rollback",
-            "tour",
-            "undeploy");
-
     @TempDir
     private Path folder;
 
-    abstract Stream<Release> releases();
+    abstract boolean selects(Release release);
 
-    Stream<Release> previousRelease() {
-        return releases().filter(Release::isPrevious);
+    Stream<Release> releases() {
+        return Release.all().filter(this::selects);
     }
 
     Stream<Release> restrictedReleases() {
-        return releases().filter(release -> release.has(RESTRICTED + ".txt"));
+        return Release.with(RESTRICTED + ".txt").filter(this::selects);
     }
 
     Stream<Release> restoredReleases() {
-        return releases().filter(release -> release.has(RESTORED + ".txt"));
+        return Release.with(RESTORED + ".txt").filter(this::selects);
     }
 
     Stream<Release> deployingReleases() {
-        return releases().filter(release -> release.has(DEPLOYED + ".txt"));
+        return Release.with(DEPLOYED + ".txt").filter(this::selects);
     }
 
     Stream<Release> releasesWithHistory() {
-        return releases().filter(release -> release.has(HISTORY + ".txt"));
+        return Release.with(HISTORY + ".txt").filter(this::selects);
     }
 
     Stream<Release> releasesWithBackupsAfterChanges() {
-        return releases().filter(release -> release.has(AFTER_CHANGE + ".zip"));
+        return Release.with(AFTER_CHANGE + ".zip").filter(this::selects);
     }
 
     Stream<Release> releasesWithBackupsAfterChangesOfAccess() {
-        return releases().filter(release -> release.has(AFTER_CHANGE + ".txt"));
+        return Release.with(AFTER_CHANGE + ".txt").filter(this::selects);
     }
 
     @ParameterizedTest
@@ -270,10 +258,10 @@ abstract class RecordedData {
     @MethodSource("restoredReleases")
     void restoredNodeStillClosesNewKeyspaces(Release release) throws IOException, InterruptedException {
         Path data = release.unpack(RESTORED, folder);
+        OpenedNode.assertShows(data, endpoint -> Answers.of(endpoint, data), release.answers(RESTORED), CHANGING);
         try (OpenedNode node = OpenedNode.open(data)) {
-            Answers answers = Answers.of(node.endpoint(), data);
-            assertSameAnswers(release.answers(RESTORED), answers, CHANGING);
-            assertThat(text(answers.to("keys create later"), "closed")).isEqualTo("true");
+            assertThat(text(Answers.of(node.endpoint(), data).to("keys create later"), "closed"))
+                    .isEqualTo("true");
         }
     }
 
@@ -297,58 +285,17 @@ abstract class RecordedData {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("releases")
-    void jsonFieldsOfEachCommand(Release release) throws IOException, InterruptedException {
-        Path data = release.unpack("node-stopped", folder);
-        try (OpenedNode node = OpenedNode.open(data)) {
-            Answers answers = Answers.of(node.endpoint(), data);
-            release.answers("outputs")
-                    .forEach((command, recorded) -> assertThat(JsonFieldNames.of(answers.to(command, recorded)))
-                            .as(
-                                    "Scripts read the JSON of 'muster %s'. Keep each field and its type. New fields are"
-                                            + " allowed.",
-                                    command)
-                            .containsAll(JsonFieldNames.of(recorded)));
-        }
-    }
-
-    /** Otherwise a mistake in the list would show only when the next release is recorded. */
-    @ParameterizedTest(allowZeroInvocations = true)
-    @MethodSource("previousRelease")
-    void listForTheNextReleaseRunsAndHasEachNewCommand(Release last) throws IOException, InterruptedException {
-        Path recording = Path.of("src/test/resources/recording");
-        List<String> lines = Files.readAllLines(recording.resolve("outputs.txt"));
-        List<String> known = commands(last.lines("commands.txt"));
-        assertThat(commands(CommandNames.names()))
-                .filteredOn(command -> !known.contains(command) && !WITHOUT_JSON.contains(command.split(" ", -1)[0]))
-                .filteredOn(command -> lines.stream().noneMatch(line -> (line + " ").startsWith(command + " ")))
-                .as("new commands that recording/outputs.txt lacks")
-                .isEmpty();
-
-        try (OpenedNode node = OpenedNode.open(last.unpack("node-stopped", folder))) {
-            Files.write(folder.resolve("instances.yaml"), Files.readAllBytes(recording.resolve("instances.yaml")));
-            Answers answers = Answers.of(node.endpoint(), folder);
-            lines.forEach(line ->
-                    assertThat(answers.to(line).isJsonPrimitive()).as(line).isFalse());
-        }
-    }
-
-    private static List<String> commands(Collection<String> names) {
-        return names.stream()
-                .filter(name -> name.contains(" requires: "))
-                .map(name -> name.replaceAll("^muster | ?requires: .*", ""))
-                .toList();
-    }
-
     /** The registry was founded with TLS, so that callers without credentials may do nothing. */
     @ParameterizedTest
     @MethodSource("restrictedReleases")
     void accessStaysRestrictedAndTokensStayValid(Release release) throws IOException, InterruptedException {
         Path files = release.unpack(RESTRICTED, folder);
+        OpenedNode.assertShows(
+                files.resolve("data"),
+                endpoint -> Answers.of(endpoint, files, files.resolve("token")),
+                release.answers(RESTRICTED),
+                CHANGING);
         try (OpenedNode node = OpenedNode.open(files.resolve("data"))) {
-            Answers answers = Answers.of(node.endpoint(), files, files.resolve("token"));
-            assertSameAnswers(release.answers(RESTRICTED), answers, CHANGING);
             assertThatThrownBy(() -> Answers.of(node.endpoint(), files).to("services ls"))
                     .hasMessageContaining("a caller without credentials lacks the permission");
         }
@@ -357,18 +304,18 @@ abstract class RecordedData {
     private void assertNodeContinues(Release release, String name) throws IOException, InterruptedException {
         Map<String, JsonElement> recorded = release.answers(name);
         Path data = release.unpack(name, folder);
+        OpenedNode.assertShows(data, endpoint -> Answers.of(endpoint, data), recorded, CHANGING);
         try (OpenedNode node = OpenedNode.open(data)) {
             Answers answers = Answers.of(node.endpoint(), data);
-            if (recorded.containsKey("services get once --all")) {
+            if (recorded.containsKey(KEYED)) {
                 // If the node executed it again, the instance had another revision.
                 KeyedWrite.send(node.endpoint());
+                assertSameAnswers(Map.of(KEYED, recorded.get(KEYED)), answers, CHANGING);
             }
-            assertSameAnswers(recorded, answers, CHANGING);
             assertEventsAreComplete(answers);
-            for (JsonElement keyspace :
-                    recorded.get("keys ls").getAsJsonObject().getAsJsonArray("keyspaces")) {
-                assertNumbersContinue(text(keyspace, "keyspace"), text(keyspace, "next"), answers);
-            }
+            issuing(recorded.get("keys ls"))
+                    .forEach((keyspace, before) -> assertThat(text(answers.to("keys next " + keyspace), "first"))
+                            .isEqualTo(text(before, "next")));
         }
     }
 
@@ -377,12 +324,18 @@ abstract class RecordedData {
         Path files = release.unpack(name, folder);
         Path data = folder.resolve("restored");
         Restore.into(data, files.resolve(backup));
+        OpenedNode.assertShows(
+                data, endpoint -> Answers.of(endpoint, files), release.answers(name), CHANGED_BY_RESTORE);
         try (OpenedNode node = OpenedNode.open(data)) {
-            assertSameAnswers(release.answers(name), Answers.of(node.endpoint(), files), CHANGED_BY_RESTORE);
+            Map<String, JsonElement> now = issuing(Answers.of(node.endpoint(), files).to("keys ls"));
+            // The recorded node went on issuing numbers after the backup.
+            Map<String, JsonElement> before = issuing(release.answers("node-stopped").get("keys ls"));
+            assertThat(now).containsKey("ticket");
+            now.forEach((keyspace, rest) -> assertNoNumberRepeats(before.get(keyspace), rest));
         }
     }
 
-    private static void assertSameAnswers(Map<String, JsonElement> recorded, Answers answers, Pattern ignored) {
+    static void assertSameAnswers(Map<String, JsonElement> recorded, Answers answers, Pattern ignored) {
         recorded.forEach((command, answer) -> assertThat(JsonDifferences.between(answer, answers.to(command), ignored))
                 .as("output of 'muster %s' compared with the recorded output", command)
                 .isEmpty());
@@ -397,11 +350,25 @@ abstract class RecordedData {
         }
     }
 
-    /** The next number is the recorded one; an exhausted keyspace has none. */
-    private static void assertNumbersContinue(String keyspace, String next, Answers answers) {
-        if (!next.isEmpty()) {
-            assertThat(text(answers.to("keys next " + keyspace), "first")).isEqualTo(next);
-        }
+    /** Returns the keyspaces that are neither closed nor exhausted, by name. */
+    private static Map<String, JsonElement> issuing(JsonElement list) {
+        return list.getAsJsonObject().getAsJsonArray("keyspaces").asList().stream()
+                .filter(keyspace -> !text(keyspace, "next").isEmpty()
+                        && text(keyspace, "closed").equals("false"))
+                .collect(Collectors.toMap(keyspace -> text(keyspace, "keyspace"), keyspace -> keyspace));
+    }
+
+    /** A wide keyspace gets another range with each epoch, which may be below the former one. */
+    private static void assertNoNumberRepeats(JsonElement before, JsonElement now) {
+        assertThat(now)
+                .as("the keyspace that was %s", before)
+                .satisfiesAnyOf(
+                        rest -> assertThat(number(rest, "next")).isGreaterThanOrEqualTo(number(before, "next")),
+                        rest -> assertThat(number(rest, "max")).isLessThan(number(before, "start")));
+    }
+
+    private static BigInteger number(JsonElement keyspace, String field) {
+        return new BigInteger(text(keyspace, field));
     }
 
     private static String text(JsonElement object, String field) {

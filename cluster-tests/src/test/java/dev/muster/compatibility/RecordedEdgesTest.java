@@ -2,21 +2,27 @@
 package dev.muster.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.gson.JsonElement;
 import dev.muster.backup.Restore;
 import dev.muster.cli.InProcessCli;
 import dev.muster.cli.InProcessCli.Result;
+import dev.muster.client.MusterClient;
+import dev.muster.client.MusterLock;
 import dev.muster.support.PortBlock;
+import dev.muster.testing.StateHashes;
+import dev.muster.testing.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.naming.NamingException;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +39,7 @@ final class RecordedEdgesTest {
     private Path folder;
 
     static Stream<Release> releases() {
-        return Release.all().filter(release -> release.has(NODE + ".zip"));
+        return Release.with(NODE + ".zip");
     }
 
     @ParameterizedTest
@@ -54,22 +60,52 @@ final class RecordedEdgesTest {
     @Tag("integration")
     void lockStaysHeldAndItsNextHolderGetsAHigherToken(Release release) throws IOException, InterruptedException {
         Path files = release.unpack(NODE, folder);
-        long recordedToken =
-                Long.parseLong(Files.readString(files.resolve("fencing-token")).strip());
         Path token = folder.resolve("next-token");
         String[] job = {
             "lock", "billing", "--", "sh", "-c", "echo $MUSTER_FENCING_TOKEN >\"$0\"; exit 42", token.toString()
         };
+        OpenedNode.assertShows(
+                files.resolve("data"), endpoint -> Answers.of(endpoint, files), release.answers(NODE), CHANGING);
         try (OpenedNode node = OpenedNode.open(files.resolve("data"))) {
             Answers answers = Answers.of(node.endpoint(), files);
-            assertSameAnswers(release.answers(NODE), answers);
             assertThat(run(node.endpoint(), job).exitCode()).isEqualTo(8);
             assertThat(token).doesNotExist();
 
             answers.to("locks revoke billing --now");
 
             assertThat(run(node.endpoint(), job).exitCode()).isEqualTo(42);
-            assertThat(Long.parseLong(Files.readString(token).strip())).isGreaterThan(recordedToken);
+            assertThat(Long.parseLong(Files.readString(token).strip())).isGreaterThan(recordedToken(files));
+        }
+    }
+
+    /** The rules of level 3 would keep the lock, have no pause, and give the same tokens after both restores. */
+    @Test
+    @Tag("system")
+    void eachRestoreOfABackupOfLevel3PausesLocksAndGivesHigherTokens() throws IOException {
+        Path files = Release.named("0.3.0").unpack(NODE, folder);
+        Path backup = backups(files).getFirst();
+        try (TestCluster cluster = TestCluster.named("restored-level-3")
+                .embedded(true)
+                .setting("restore.lock-pause=20s")
+                .restoredFrom(backup)
+                .start()) {
+            long first = tokenAfterThePause(cluster);
+            cluster.destroy();
+            cluster.restore(backup);
+
+            assertThat(first).isGreaterThan(recordedToken(files));
+            assertThat(tokenAfterThePause(cluster)).isGreaterThan(first);
+        }
+    }
+
+    private static long tokenAfterThePause(TestCluster cluster) {
+        try (MusterClient client = cluster.client()) {
+            assertThatThrownBy(() -> client.lock("billing", Duration.ZERO))
+                    .hasMessageContaining("no lock is granted in the first 20 s after a restore");
+            StateHashes.awaitEqual(cluster);
+            try (MusterLock lock = client.lock("billing", Duration.ofMinutes(1))) {
+                return lock.token();
+            }
         }
     }
 
@@ -121,10 +157,8 @@ final class RecordedEdgesTest {
         }
     }
 
-    private static void assertSameAnswers(Map<String, JsonElement> recorded, Answers answers) {
-        recorded.forEach((command, answer) -> assertThat(JsonDifferences.between(answer, answers.to(command), CHANGING))
-                .as("output of 'muster %s' compared with the recorded output", command)
-                .isEmpty());
+    private static long recordedToken(Path files) throws IOException {
+        return Long.parseLong(Files.readString(files.resolve("fencing-token")).strip());
     }
 
     private static Result run(String endpoint, String... arguments) {

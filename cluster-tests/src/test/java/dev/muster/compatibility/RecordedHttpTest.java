@@ -7,13 +7,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** HTTP clients of an earlier release work with a node of the current one. */
+/** HTTP clients of the previous release work with a node of the current one. */
 @Tag("integration")
 final class RecordedHttpTest {
     private static final String LIST = "http.txt";
@@ -21,13 +19,9 @@ final class RecordedHttpTest {
     @TempDir
     private Path folder;
 
-    static Stream<Release> releases() {
-        return Release.all().filter(release -> release.has(LIST));
-    }
-
-    @ParameterizedTest
-    @MethodSource("releases")
-    void everyCallParameterAndFieldExists(Release release) throws IOException, InterruptedException {
+    @Test
+    void everyCallParameterAndFieldExists() throws IOException, InterruptedException {
+        Release release = Release.previous();
         try (OpenedNode node = OpenedNode.open(release.unpack("node-killed", folder))) {
             Set<String> now = HttpApi.names(node.http()).stream()
                     .map(HttpApi::withoutVariableNames)

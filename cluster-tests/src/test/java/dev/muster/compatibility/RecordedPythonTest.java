@@ -8,23 +8,17 @@ import dev.muster.testing.Programs;
 import java.io.IOException;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Test;
 
-/** Programs for the Python client of an earlier release find its names in the current one. */
+/** Programs for the Python client of the previous release find its names in the current one. */
 @Tag("system")
 final class RecordedPythonTest {
     private static final String LIST = "python.txt";
 
-    static Stream<Release> releases() {
-        return Release.all().filter(release -> release.has(LIST));
-    }
-
-    @ParameterizedTest
-    @MethodSource("releases")
-    void everyNameParameterAndDefaultExists(Release release) throws IOException, InterruptedException {
+    @Test
+    void everyNameParameterAndDefaultExists() throws IOException, InterruptedException {
+        Release release = Release.previous();
         Set<String> now = names();
         assertThat(release.lines(LIST))
                 .as(

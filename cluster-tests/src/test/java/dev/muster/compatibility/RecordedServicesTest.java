@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,20 +39,17 @@ final class RecordedServicesTest {
     private Path folder;
 
     static Stream<Release> releases() {
-        return Release.all().filter(release -> release.has(NODE + ".zip"));
+        return Release.with(NODE + ".zip");
     }
 
     @ParameterizedTest
     @MethodSource("releases")
     void checksCopiesAndLocksAreShownAsBefore(Release release) throws IOException, InterruptedException {
         Path files = release.unpack(NODE, folder);
+        OpenedNode.assertShows(
+                files.resolve("data"), endpoint -> Answers.of(endpoint, files), release.answers(NODE), CHANGING);
         try (OpenedNode node = OpenedNode.open(files.resolve("data"))) {
             Answers answers = Answers.of(node.endpoint(), files);
-            release.answers(NODE)
-                    .forEach((command, recorded) -> assertThat(
-                                    JsonDifferences.between(recorded, answers.to(command), CHANGING))
-                            .as("output of 'muster %s' compared with the recorded output", command)
-                            .isEmpty());
             assertThat(answers.to("explain probed").toString()).contains("HTTP 404", "not allowed", "alpha");
             assertThat(answers.to("explain orders").toString()).contains("site east");
         }
@@ -111,14 +109,13 @@ final class RecordedServicesTest {
         }
     }
 
-    /** During an upgrade, nodes of the earlier release read these instances. */
-    @ParameterizedTest
-    @MethodSource("releases")
-    void registrationsOfConsulAreStoredAsBefore(Release release) throws IOException, InterruptedException {
+    /** During an upgrade, nodes of the previous release read these instances. */
+    @Test
+    void registrationsOfConsulAreStoredAsBefore() throws IOException, InterruptedException {
         try (OpenedNode node = OpenedNode.open(folder.resolve("empty"), CONSUL)) {
             ConsulRegistrations consul = new ConsulRegistrations(node.http());
             consul.register();
-            assertSameAnswers(release, consul, CHANGING_WITH_THE_CLUSTER);
+            assertSameAnswers(Release.previous(), consul, CHANGING_WITH_THE_CLUSTER);
         }
     }
 

@@ -33,7 +33,7 @@ final class RecordedUnitsTest {
     private Path folder;
 
     static Stream<Release> releases() {
-        return Release.all().filter(release -> release.has(NODE + ".zip"));
+        return Release.with(NODE + ".zip");
     }
 
     @ParameterizedTest

@@ -19,15 +19,6 @@ final class Reflection {
         }
     }
 
-    /** Returns a class that has another name in the jars of earlier releases. */
-    static Class<?> movedType(String name, String formerName) {
-        try {
-            return Class.forName(name);
-        } catch (ClassNotFoundException earlierRelease) {
-            return type(formerName);
-        }
-    }
-
     /** Returns the value of a field; {@code owner} is null for a static field. */
     static Object value(Field field, @Nullable Object owner) {
         try {

@@ -31,14 +31,22 @@ final class Release {
         }
     }
 
-    /** Whether this is the last release that was recorded. */
-    boolean isPrevious() {
-        return all().noneMatch(other -> other.folder.compareTo(folder) > 0);
+    /** Returns the last release that was recorded. Only it has the lists of names. */
+    static Release previous() {
+        return all().toList().getLast();
     }
 
-    /** Whether a file was recorded. Later releases record more files. */
-    boolean has(String file) {
-        return Files.exists(folder.resolve(file));
+    static Release named(String version) {
+        return new Release(ROOT.resolve(version));
+    }
+
+    /** Returns the releases that have recorded this file. */
+    static Stream<Release> with(String file) {
+        return all().filter(release -> Files.exists(release.folder.resolve(file)));
+    }
+
+    boolean isPrevious() {
+        return folder.equals(previous().folder);
     }
 
     List<String> lines(String file) throws IOException {

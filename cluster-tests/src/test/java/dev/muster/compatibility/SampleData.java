@@ -68,7 +68,7 @@ public final class SampleData {
         writeUnderLease();
         takeNumbers(client);
         appendEvents(client);
-        writeWithFeaturesOfLevel2(client);
+        writeWithKeysAndAccess(client);
         client.cluster().setNamespaceQuota("warehouse", 1 << 20);
         registerForHold();
         fillDiskCache(diskCache);
@@ -142,7 +142,7 @@ public final class SampleData {
         channel.shutdownNow();
     }
 
-    private void writeWithFeaturesOfLevel2(MusterClient client) {
+    private void writeWithKeysAndAccess(MusterClient client) {
         client.writeDirect(Change.register(ServiceInstance.of("Billing", "10.0.0.12:Billing:8080")
                 .endpoint("http", "10.0.0.12", 8080)
                 .endpoint("metrics", "10.0.0.12", 9090)));

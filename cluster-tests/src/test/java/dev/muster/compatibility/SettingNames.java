@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.compatibility;
 
+import dev.muster.config.node.Setting;
 import dev.muster.server.config.ServerConfigLoader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -35,12 +35,13 @@ final class SettingNames {
         Set<String> names = new TreeSet<>();
         addMatches(names, "muster server ", OPTION, ServerConfigLoader.help());
         addMatches(names, "muster keeper run ", OPTION, keeperHelp());
-        addMatches(
-                names,
-                "launcher: ",
-                VARIABLE_IN_SCRIPT,
-                ReleasedFiles.text("bin/muster", "deploy/src/main/dist/bin/muster"));
-        addVariablesOfJdkSearch(names);
+        for (String script : List.of("bin/muster", "bin/launcher/java.sh")) {
+            addMatches(
+                    names,
+                    "launcher: ",
+                    VARIABLE_IN_SCRIPT,
+                    ReleasedFiles.text(script, "deploy/src/main/dist/" + script));
+        }
         PROGRAMS.forEach((program, main) -> ClassFiles.contents(Reflection.type(main))
                 .values()
                 .forEach(file -> addMatches(
@@ -54,32 +55,20 @@ final class SettingNames {
         return names;
     }
 
-    /** From release 0.8.0 on, the launcher reads {@code JAVA_HOME} only in the script that searches for a JDK. */
-    private static void addVariablesOfJdkSearch(Set<String> names) {
-        String script = "bin/launcher/java.sh";
-        String source = "deploy/src/main/dist/" + script;
-        if (Files.exists(ReleasedFiles.distributed(script, source))) {
-            addMatches(names, "launcher: ", VARIABLE_IN_SCRIPT, ReleasedFiles.text(script, source));
-        }
-    }
-
-    /** Lists the variables that the reader of a node's settings knows, in whichever module it is. */
+    /** Lists the variables that the reader of a node's settings knows. */
     private static void addVariablesOfReader(Set<String> names) {
-        List<?> settings = ServerConfigLoader.load(REQUIRED, Map.of()).settings();
-        ClassFiles.contents(settings.get(0).getClass()).forEach((name, file) -> {
+        ClassFiles.contents(Setting.class).forEach((name, file) -> {
             if (name.endsWith(".EnvironmentReader")) {
                 addMatches(names, "muster server: ", VARIABLE_IN_CLASS, new String(file, StandardCharsets.ISO_8859_1));
             }
         });
     }
 
-    /** From release 0.5.0 on, the jobs of {@code muster lock} are in a module of their own. */
+    /** The jobs of {@code muster lock} are in a module of their own. */
     private static void addVariablesOfJobs(Set<String> names) {
-        if (SettingNames.class.getResource("/dev/muster/host/job/Job.class") != null) {
-            for (byte[] file : ClassFiles.contents(Reflection.type("dev.muster.host.job.Job"))
-                    .values()) {
-                addMatches(names, "muster: ", VARIABLE_IN_CLASS, new String(file, StandardCharsets.ISO_8859_1));
-            }
+        for (byte[] file :
+                ClassFiles.contents(Reflection.type("dev.muster.host.job.Job")).values()) {
+            addMatches(names, "muster: ", VARIABLE_IN_CLASS, new String(file, StandardCharsets.ISO_8859_1));
         }
     }
 
@@ -104,17 +93,7 @@ final class SettingNames {
     }
 
     private static List<Setting> settings(List<String> arguments, Map<String, String> environment) {
-        List<?> settings = ServerConfigLoader.load(arguments, environment).settings();
-        return settings.stream().map(Setting::of).toList();
-    }
-
-    /** The class of a setting is not the same in all releases. */
-    private record Setting(String key, String text, String origin) {
-        static Setting of(Object setting) {
-            return new Setting(
-                    (String) Reflection.call(setting, "key"), (String) Reflection.call(setting, "text"), (String)
-                            Reflection.call(setting, "origin"));
-        }
+        return ServerConfigLoader.load(arguments, environment).settings();
     }
 
     private static void addMatches(Set<String> names, String prefix, Pattern pattern, String text) {

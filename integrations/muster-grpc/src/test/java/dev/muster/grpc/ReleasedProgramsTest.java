@@ -9,19 +9,19 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs programs that were compiled with earlier releases. {@code record-fixtures.sh} has compiled them; their sources are in
+ * Runs programs that were compiled with the previous release. {@code record-fixtures.sh} has compiled them; their sources are in
  * {@code cluster-tests/src/test/resources/recording/programs}.
  */
 @Timeout(60)
@@ -47,17 +47,15 @@ final class ReleasedProgramsTest {
     @RegisterExtension
     final MusterExtension muster = new MusterExtension();
 
-    static List<Path> releases() throws IOException {
+    private static Path programsOfThePreviousRelease() throws IOException {
         try (Stream<Path> folders = Files.list(RELEASES)) {
-            return folders.map(folder -> folder.resolve("programs.zip"))
-                    .sorted()
-                    .toList();
+            return folders.max(Comparator.naturalOrder()).orElseThrow().resolve("programs.zip");
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("releases")
-    void theyWorkWithTheseLibraries(Path programs) throws IOException, ReflectiveOperationException {
+    @Test
+    void theyWorkWithTheseLibraries() throws IOException, ReflectiveOperationException {
+        Path programs = programsOfThePreviousRelease();
         try (ZipFile classes = new ZipFile(programs.toFile());
                 URLClassLoader loader = new URLClassLoader(
                         new URL[] {programs.toUri().toURL()}, getClass().getClassLoader())) {
