@@ -4,7 +4,6 @@
 # git history on the first call.
 #   cluster-tests/previous-release.sh        the last release in releases.txt
 #   cluster-tests/previous-release.sh 0.1.0  this release
-#   cluster-tests/previous-release.sh 0.3.0 examples  its example applications and their libraries, in the subfolder lib
 # Exit codes: 69 when the history does not have that commit, 1 when the build fails.
 set -eu
 
@@ -17,8 +16,7 @@ if [ -z "$commit" ]; then
     exit 1
 fi
 builds=$PWD/cluster-tests/target/previous-release
-module=${2:-deploy}
-distribution=$builds/$commit${2:+-$2}
+distribution=$builds/$commit
 
 mkdir -p "$builds"
 exec 9>"$builds/$commit.lock"
@@ -34,23 +32,12 @@ if [ ! -d "$distribution" ]; then
     trap 'rm -rf "$work"' EXIT
     git archive --output="$work/sources.tar" "$commit"
     tar -xf "$work/sources.tar" -C "$work"
-    if [ "$module" = examples ]; then
-        # As the manual tells users who want retries.
-        retry='<groupId>org.springframework.retry</groupId><artifactId>spring-retry</artifactId><version>2.0.13</version>'
-        sed -i "s|^  <dependencies>|&<dependency>$retry</dependency>|" "$work/examples/pom.xml"
-    fi
     # Releases up to 0.3.0 run their checks unless they get -Dquick.
-    if ! (cd "$work" && ./mvnw -Dquick -Dmaven.test.skip -T 2 --projects "$module" --also-make package 9>&-) \
+    if ! (cd "$work" && ./mvnw -Dquick -Dmaven.test.skip -T 2 --projects deploy --also-make package 9>&-) \
         >"$builds/$commit.log" 2>&1; then
         echo "previous-release: the build of commit $commit failed, see $builds/$commit.log" >&2
         exit 1
     fi
-    if [ "$module" = examples ]; then
-        mkdir -p "$work/built/lib"
-        tr : '\0' <"$work/examples/target/run.classpath" | xargs -0 cp -t "$work/built/lib" "$work"/examples/target/examples-*.jar
-        mv "$work/built" "$distribution"
-    else
-        mv "$(dirname "$work"/deploy/target/muster-*/lib)" "$distribution"
-    fi
+    mv "$(dirname "$work"/deploy/target/muster-*/lib)" "$distribution"
 fi
 echo "$distribution"

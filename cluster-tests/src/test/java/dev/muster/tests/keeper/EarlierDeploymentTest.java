@@ -9,6 +9,7 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceView;
 import dev.muster.reserved.IncidentType;
 import dev.muster.support.Child;
+import dev.muster.support.Scale;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.KeeperHost;
 import dev.muster.testing.Release;
@@ -49,8 +50,10 @@ final class EarlierDeploymentTest {
         this.release = release;
     }
 
+    /** 0.6.0 is the first release that stores deployments. */
     static List<String> versions() throws IOException {
-        return EarlierRelease.versionsFrom("0.6.0");
+        String previous = EarlierRelease.previousVersion();
+        return Scale.of(List.of(previous), List.of("0.6.0", previous));
     }
 
     @BeforeEach

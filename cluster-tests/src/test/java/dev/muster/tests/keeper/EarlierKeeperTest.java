@@ -9,6 +9,7 @@ import dev.muster.client.ServiceInstance;
 import dev.muster.keeper.incident.Incident;
 import dev.muster.reserved.IncidentType;
 import dev.muster.support.Child;
+import dev.muster.support.Scale;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.KeeperHost;
 import dev.muster.testing.Release;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Keepers of earlier releases, from 0.5.0 on, and of this release adopt the units of each other. */
+/** A keeper of this release adopts the units that an earlier one has stored, and hands them back to the previous release. */
 @ClusterTest(embedded = true, nodes = 1)
 @Tag("system")
 @ParameterizedClass
@@ -42,6 +43,7 @@ final class EarlierKeeperTest {
     private static final String WITHOUT_STORED_REPLACEMENTS = "0.5.0";
 
     private Release earlier;
+    private Release previous;
 
     /** A service for each test, because the tests share a cluster. */
     private final String service = "orders-" + UUID.randomUUID();
@@ -58,13 +60,15 @@ final class EarlierKeeperTest {
     }
 
     static List<String> versions() throws IOException {
-        return EarlierRelease.versionsFrom(WITHOUT_STORED_REPLACEMENTS);
+        String previous = EarlierRelease.previousVersion();
+        return Scale.of(List.of(previous), List.of(WITHOUT_STORED_REPLACEMENTS, previous));
     }
 
     @BeforeEach
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void build() throws IOException, InterruptedException {
         earlier = EarlierRelease.named(version);
+        previous = EarlierRelease.previous();
     }
 
     @Test
@@ -73,7 +77,7 @@ final class EarlierKeeperTest {
         Child keeper = keeper(earlier, cluster, "100ms");
         ServiceInstance listed = awaitOneListedProcess(client, 0);
 
-        for (Release next : List.of(Release.current(), earlier)) {
+        for (Release next : List.of(Release.current(), previous)) {
             long pid = unit.pid();
             await("the claim is stored").until(() -> host.unitState(unit.name()).contains("@"));
             keeper.stop();

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** {@code hosts.sh setup} replaces a keeper of 0.6.0 by one with another principal, in a cluster of 0.6.0. */
+/** {@code hosts.sh setup} replaces a keeper with the shared certificate by one with its own, in a cluster of the previous release. */
 @Tag("system")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class KeeperHandoverTest {
@@ -54,7 +54,7 @@ final class KeeperHandoverTest {
 
     @BeforeEach
     void start() throws IOException, InterruptedException {
-        earlier = EarlierRelease.named("0.6.0");
+        earlier = EarlierRelease.previous();
         cluster = TestCluster.named("handover")
                 .release(earlier)
                 .tls(true)

@@ -13,6 +13,7 @@ import dev.muster.support.Seeds;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.Programs;
 import dev.muster.testing.TestCluster;
+import dev.muster.tests.upgrade.EarlierRelease;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -110,8 +111,8 @@ final class PackagesTest {
     }
 
     @Test
-    void programsOfTheFirstReleaseWithClientsRunUnchanged() throws IOException {
-        Path release = sourcesOf("0.4.0");
+    void programsOfThePreviousReleaseRunUnchanged() throws IOException {
+        Path release = sourcesOf(EarlierRelease.previousVersion());
         linkPackages();
         runFirstBlocks(release);
 

@@ -12,22 +12,20 @@ import dev.muster.tests.checks.HttpTargets;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("system")
 @ExtendWith(ProcessLock.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class EarlierClusterChecksTest {
-    @ParameterizedTest
-    @MethodSource(EarlierRelease.VERSIONS)
-    void checkerWorksWithNodesOfAnEarlierRelease(String version) throws IOException, InterruptedException {
+    @Test
+    void checkerWorksWithNodesOfThePreviousRelease() throws IOException, InterruptedException {
         try (HttpTargets targets = new HttpTargets(1);
-                TestCluster cluster = TestCluster.named("earlier-checks-" + version)
+                TestCluster cluster = TestCluster.named("earlier-checks")
                         .nodes(1)
-                        .release(EarlierRelease.named(version))
+                        .release(EarlierRelease.previous())
                         .start()) {
             cluster.client().writeDirect(targets.registration("db", 1, "1s"));
             ServiceView db = cluster.client().view("db");

@@ -32,12 +32,12 @@ final class EarlierKeeperCommandsTest {
 
     @Test
     void previousCommandsControlThisKeeper() throws IOException, InterruptedException {
-        control(EarlierRelease.newest(), Release.current());
+        control(EarlierRelease.previous(), Release.current());
     }
 
     @Test
     void theseCommandsControlThePreviousKeeper() throws IOException, InterruptedException {
-        control(Release.current(), EarlierRelease.newest());
+        control(Release.current(), EarlierRelease.previous());
     }
 
     private void control(Release client, Release keeper) {

@@ -88,7 +88,7 @@ final class HostMaintenanceTest {
 
     @Test
     void noReaderServesItsInstancesUntilTheEndWhateverIsRestarted() throws Exception {
-        previous = EarlierRelease.newest();
+        previous = EarlierRelease.previous();
         cluster = TestCluster.named("host-maintenance")
                 .setting("eureka=on")
                 .setting("consul=on")

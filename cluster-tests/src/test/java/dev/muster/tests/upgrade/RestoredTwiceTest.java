@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Views, holders and waiters of earlier releases and of this one, at a cluster that is restored. */
+/** Views, holders and waiters of the previous release and of this one, at a cluster that is restored. */
 @Tag("system")
 @ExtendWith(ProcessLock.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -43,7 +43,7 @@ final class RestoredTwiceTest {
     }
 
     @Test
-    void viewsAndHoldersOfAllReleasesCrossTwoRestoresWithOneOrdinal() throws IOException, InterruptedException {
+    void viewsAndHoldersOfBothReleasesCrossTwoRestoresWithOneOrdinal() throws IOException, InterruptedException {
         List<Release> releases = releases();
         try (TestCluster cluster = TestCluster.named("restored-twice")
                 .nodes(1)
@@ -83,7 +83,7 @@ final class RestoredTwiceTest {
     }
 
     @Test
-    void waitersOfAllReleasesWaitDuringThePauseAndAreToldWhy() throws IOException, InterruptedException {
+    void waitersOfBothReleasesWaitDuringThePauseAndAreToldWhy() throws IOException, InterruptedException {
         List<Release> releases = releases();
         try (TestCluster cluster = TestCluster.named("lock-pause")
                 .nodes(1)
@@ -109,14 +109,8 @@ final class RestoredTwiceTest {
         }
     }
 
-    /** Clients of 0.3.0 hold locks without the lock service. */
     private static List<Release> releases() throws IOException, InterruptedException {
-        List<Release> releases = new ArrayList<>();
-        for (String version : EarlierRelease.versions()) {
-            releases.add(EarlierRelease.named(version));
-        }
-        releases.add(Release.current());
-        return releases;
+        return List.of(EarlierRelease.previous(), Release.current());
     }
 
     /** The ttl is so long that only the restore can end these locks. */

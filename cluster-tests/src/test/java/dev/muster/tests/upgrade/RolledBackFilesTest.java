@@ -49,7 +49,7 @@ final class RolledBackFilesTest {
     @BeforeEach
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void upgrade() throws IOException, InterruptedException {
-        previous = EarlierRelease.newest();
+        previous = EarlierRelease.previous();
         cluster = TestCluster.named("rolled-back-files")
                 .nodes(1)
                 .release(previous)

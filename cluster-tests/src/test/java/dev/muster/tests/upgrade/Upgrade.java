@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The steps of an upgrade from an earlier release. The current release may support a higher feature level than the earlier
+ * The steps of an upgrade from the previous release. The current release may support a higher feature level than the earlier
  * one, or the same; the nodes tell which. Stateless.
  */
 final class Upgrade {

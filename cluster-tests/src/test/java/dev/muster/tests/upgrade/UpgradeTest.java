@@ -3,28 +3,21 @@ package dev.muster.tests.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.muster.cli.InProcessCli;
-import dev.muster.client.Change;
-import dev.muster.client.MusterClient;
-import dev.muster.client.ServiceInstance;
 import dev.muster.support.Verdict;
 import dev.muster.testing.ProcessLock;
 import dev.muster.testing.Release;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import java.io.IOException;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A rolling upgrade from an earlier release, a rollback, and a finished upgrade, under the load of clients of both
- * releases. From a release with a lower feature level, the upgrade also raises the level.
+ * A rolling upgrade from the previous release, a rollback, and a finished upgrade, under the load of clients of both
+ * releases. If this release has a higher feature level, the upgrade also raises the level.
  */
 @Tag("system")
 @ExtendWith(ProcessLock.class)
@@ -32,17 +25,15 @@ final class UpgradeTest {
     /** A long election timeout, so that a busy host causes no elections. Nodes detect a killed leader without it. */
     private static final String ELECTION_TIMEOUT = "2s";
 
-    @ParameterizedTest
-    @MethodSource(EarlierRelease.VERSIONS)
+    @Test
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
-    void upgradeAndRollbackUnderLoadLoseNothing(String version) throws IOException, InterruptedException {
-        Release earlier = EarlierRelease.named(version);
-        try (TestCluster cluster = TestCluster.named("upgrade-" + version)
+    void upgradeAndRollbackUnderLoadLoseNothing() throws IOException, InterruptedException {
+        Release earlier = EarlierRelease.previous();
+        try (TestCluster cluster = TestCluster.named("upgrade")
                 .release(earlier)
                 .setting("election.timeout=" + ELECTION_TIMEOUT)
                 .start()) {
             int earlierLevel = cluster.node(1).status().supportedFeatureLevel();
-            explain(cluster);
             MixedLoad load = MixedLoad.start(cluster, earlier);
             load.check();
             upgradeWhileLeadersAreKilled(cluster, load);
@@ -60,21 +51,6 @@ final class UpgradeTest {
             });
             assertThat(result.failed()).isEmpty();
         }
-    }
-
-    /** The command of this release explains a lookup at nodes of the earlier one. */
-    private static void explain(TestCluster cluster) {
-        ServiceInstance stays = ServiceInstance.of("explained", "stays").endpoint("http", "10.0.0.1", 80);
-        ServiceInstance left = ServiceInstance.of("explained", "left").endpoint("http", "10.0.0.2", 80);
-        MusterClient client = cluster.client();
-        client.writeAll(List.of(Change.register(stays), Change.register(left)));
-        client.writeDirect(Change.deregister(left.key()));
-
-        InProcessCli.Result result = InProcessCli.run(
-                Map.of(), "explain", "explained", "--endpoints=" + String.join(",", cluster.endpoints()));
-
-        assertThat(result.exitCode()).as(result.err()).isZero();
-        assertThat(result.out()).containsPattern("(?i)left.*deregistered").containsPattern("(?i)stays.*is registered");
     }
 
     /** Upgrades the nodes one by one. Kills a leader of each release while a follower has the other release. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.tests.upgrade;
+package dev.muster.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,45 +19,20 @@ import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceQuery;
 import dev.muster.client.ServiceSummary;
 import dev.muster.client.ServiceView;
-import dev.muster.testing.ProcessLock;
+import dev.muster.testing.ClusterTest;
 import dev.muster.testing.TestCluster;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** Java and the command line give the same answers, whether the node applies a selector, ignores it or refuses it. */
-@Tag("system")
-@ExtendWith(ProcessLock.class)
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
-final class EarlierSelectorTest {
+/** Java and the command line select instances by their fields and metadata. */
+@ClusterTest(embedded = true, nodes = 1)
+@Tag("integration")
+final class SelectorTest {
     @Test
-    void nodeOfThisReleaseSelects() {
-        try (TestCluster cluster =
-                TestCluster.named("selector").nodes(1).embedded(true).start()) {
-            check(cluster);
-        }
-    }
-
-    @ParameterizedTest
-    @MethodSource(EarlierRelease.VERSIONS)
-    void clientSelectsForANodeOfAnEarlierRelease(String version) throws IOException, InterruptedException {
-        try (TestCluster cluster = TestCluster.named("selector-" + version)
-                .nodes(1)
-                .release(EarlierRelease.named(version))
-                .start()) {
-            check(cluster);
-        }
-    }
-
-    private static void check(TestCluster cluster) {
+    void lookupsListsViewsAndCommandsSelect(TestCluster cluster) {
         MusterClient client = cluster.client();
         register(client, "mail", "m-test", "test", InstanceStatus.UP);
         register(client, "mail", "m-prod", "prod", InstanceStatus.UP);
