@@ -158,9 +158,7 @@ export class Keyspace {
       const error = toMusterError(failure);
       // Signs of a restore. An error names no epoch.
       if (error.code === 'CLOSED' || error.code === 'NOT_FOUND') this.#reserve.endEpoch();
-      if (error.code !== 'UNSUPPORTED' && !(error.code === 'INVALID' && error.message.startsWith('upTo'))) throw error;
-      this.#reserves = false;
-      this.#warnOnce('UNSUPPORTED', 'needs feature level 6, so each number takes a request');
+      throw error;
     } finally {
       this.#reserve.requestEnded(body.upTo, granted, now());
     }

@@ -120,9 +120,7 @@ export class Lock {
         const grant = await this.#call('acquire', { ...request, waitMillis, keepPlace }, deadline - now());
         if (this.#validity(grant) - now() > this.#ttl / 3) return grant; // The same request renews a late grant.
       } catch (error) {
-        const { code } = toMusterError(error);
-        if (code === 'NOT_FOUND') throw new MusterError('UNSUPPORTED', 'locks need nodes of 0.4.0 and feature level 4');
-        if (code !== 'CONFLICT' || !keepPlace) throw error;
+        if (toMusterError(error).code !== 'CONFLICT' || !keepPlace) throw error;
       }
     }
   }

@@ -22,7 +22,6 @@ export class Registration extends EventEmitter {
   /** @type {State} */ #state = 'registering';
   #task;
   #path;
-  #lookup;
   #instance;
   #ttl;
   #drain;
@@ -48,7 +47,6 @@ export class Registration extends EventEmitter {
     this.#instance = writeInstance(instance);
     this.#task = task;
     this.#path = path`/v1/services/${service}/${id}?namespace=${namespace}`;
-    this.#lookup = path`/v1/services/${service}?id=${id}&namespace=${namespace}&all=true`;
     this.#ttl = checkTime('ttl', ttl, 1000);
     this.#drain = checkTime('drain', drain, 0);
     task.closingTime += this.#drain;
@@ -104,7 +102,7 @@ export class Registration extends EventEmitter {
     for (let due = 0, failures = 0; await pauseUntil(due, task.signal); ) {
       const sentAt = now();
       try {
-        if (!(await this.#isListed(await this.#renew()))) {
+        if (!this.#isListed(await this.#renew())) {
           this.#setState('registering');
           await this.#register();
         }
@@ -145,12 +143,8 @@ export class Registration extends EventEmitter {
   }
 
   /** @param {Json} [renewal] */
-  async #isListed(renewal) {
-    if (!renewal || !this.#incarnation) return false;
-    if ('instances' in renewal) return renewal.instances > 0;
-    // Nodes before 0.4.0 do not count.
-    const { instances } = (await this.#call('GET', this.#lookup)).body;
-    return instances[0]?.lease === this.#lease;
+  #isListed(renewal) {
+    return Boolean(this.#incarnation) && renewal?.instances > 0;
   }
 
   async #register() {

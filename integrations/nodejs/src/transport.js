@@ -269,12 +269,7 @@ function refusal({ status, retryAfter }, body) {
     return new Retry(message, { after: Number(retryAfter) * 1000 || 1000, nodeFull: Boolean(body.tryAnotherNode) });
   }
   if (!fromNode || TRANSIENT.has(body.code)) return new Retry(message, { uncertain: !fromNode || status === 504 });
-  const needsHint = status === 403 && !lacksPermission(body);
+  // The message about a missing permission contains its hint.
+  const needsHint = status === 403 && body.kind !== 'MISSING_PERMISSION';
   return new MusterError(body.code, needsHint ? `${message}; ${body.hint}` : message);
 }
-
-/**
- * The message of such a refusal contains its hint. Nodes up to 0.4.0 send no kind.
- * @param {Json} body
- */
-const lacksPermission = ({ kind, message }) => (kind ? kind === 'MISSING_PERMISSION' : /ask an operator/.test(message));

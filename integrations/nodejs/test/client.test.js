@@ -84,7 +84,8 @@ async function openAtDenyingNodes(t, fields = {}) {
       if (isView) asked.push(id);
       const instance = { id, endpoints: [{ name: 'http', host: 'h' }], metadata: {} };
       const list = { epochId: '1', epochOrdinal: 1, revision: 1, instances: [instance] };
-      const denial = { code: 'PERMISSION_DENIED', message: 'ask an operator', hint: 'ask an operator for a role' };
+      const hint = 'ask an operator for a role';
+      const denial = { code: 'PERMISSION_DENIED', kind: 'MISSING_PERMISSION', message: 'ask an operator', hint };
       response.writeHead(isView ? 403 : 200).end(JSON.stringify(isView ? { ...denial, ...fields } : list));
     });
     await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -113,7 +114,6 @@ test('the kind of a denial decides whether its hint is added', async (t) => {
   for (const [fields, message] of [
     [{ kind: 'MISSING_PERMISSION', message: 'other words' }, 'other words'],
     [{ kind: 'FOREIGN_ORIGIN' }, 'ask an operator; ask an operator for a role'],
-    [{ message: 'of an older node' }, 'of an older node; ask an operator for a role'],
   ]) {
     const { client } = await openAtDenyingNodes(t, fields);
     await assert.rejects(client.view('secret').instances(), { message });

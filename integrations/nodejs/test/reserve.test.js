@@ -23,18 +23,18 @@ function guardAt100() {
 
 /** The node gives these answers in turn, and is silent afterwards. */
 async function open(t, options, ...answers) {
-  const [requests, warnings] = [[], []];
+  const requests = [];
   const server = http.createServer(async (request, response) => {
-    requests.push({ ...(await json(request)), hasKey: 'idempotency-key' in request.headers });
+    requests.push(await json(request));
     const body = answers.shift();
     if (body) response.writeHead(body.code ? 400 : 200).end(JSON.stringify(body));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const endpoints = `127.0.0.1:${server.address().port}`;
-  const logger = { debug() {}, info() {}, warn: (message) => warnings.push(message) };
+  const logger = { debug() {}, info() {}, warn() {} };
   const client = new Client({ endpoints, logger, ...options });
   t.after(() => client.close().then(() => server.close().closeAllConnections()));
-  return { client, endpoints, requests, warnings };
+  return { client, endpoints, requests };
 }
 
 test('the order counts only between epochs', () => {
@@ -83,16 +83,6 @@ test('a reserve fills within seconds, asks once a minute, and keeps its measure 
   reserve.add(range(1, 1));
   reserve.take('a', now);
   assert.ok(Math.abs(reserve.missing() - 12_000) < 200);
-});
-
-test('an earlier cluster gets a request for each number', async (t) => {
-  for (const answer of [refusal('UNSUPPORTED', 'field 3'), refusal('INVALID', "upTo: '60' (expected: one of size)")]) {
-    const { client, requests, warnings } = await open(t, { reserve: 60_000 }, answer, numbers(1, 1), numbers(2, 2));
-    assert.deepEqual([await client.nextNumber('a'), await client.nextNumber('a')], [1n, 2n]);
-    const single = { size: 1, hasKey: true };
-    assert.deepEqual(requests, [{ size: 1, upTo: 60, inReserve: 0, hasKey: false }, single, single]);
-    assert.equal(warnings.length, 1);
-  }
 });
 
 test('only numbers with a rate outlast their epoch', async (t) => {

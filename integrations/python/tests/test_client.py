@@ -75,7 +75,7 @@ class SlowNode(BaseHTTPRequestHandler):
         body = dict.fromkeys(["epochId", "epochOrdinal", "revision", "lease", "incarnation", "instances", "token"], 1)
         body.update(handle="h", validMillis=60_000)
         denial = {"code": "PERMISSION_DENIED", "message": "ask an operator", "hint": "ask an operator for a role"}
-        denial.update(self.server.denial)
+        denial.update({"kind": "MISSING_PERMISSION"}, **self.server.denial)
         self.send_response_only(403 if "secret" in self.path else 200)
         self.end_headers()
         self.wfile.write(json.dumps(denial if "secret" in self.path else body).encode())
@@ -135,8 +135,6 @@ class SlowNodeTest(unittest.TestCase):
         self.assertRaisesRegex(muster.MusterError, "^other words$", self.client.lookup, "secret")
         self.node.denial = {"kind": "FOREIGN_ORIGIN"}
         self.assertRaisesRegex(muster.MusterError, "^ask an operator; ask", self.client.lookup, "secret")
-        self.node.denial = {"message": "of an older node"}
-        self.assertRaisesRegex(muster.MusterError, "^of an older node; ask", self.client.lookup, "secret")
 
     def test_rejected_certificate_names_the_options(self):
         def reject(connection, *_):

@@ -88,12 +88,11 @@ def refusal(code, message):
 class RequestsTest(unittest.TestCase):
     def client(self, *answers, **options):
         """The node gives these answers in turn."""
-        self.bodies, self.keys = bodies, keys = [], []
+        bodies = []
 
         class Handler(BaseHTTPRequestHandler):
             def do_POST(self):
                 bodies.append(json.loads(self.rfile.read(int(self.headers["Content-Length"]))))
-                keys.append(self.headers["Idempotency-Key"])
                 body = answers[min(len(bodies), len(answers)) - 1]
                 self.send_response_only(400 if "code" in body else 200)
                 self.end_headers()
@@ -106,15 +105,6 @@ class RequestsTest(unittest.TestCase):
         client = muster.Client(f"127.0.0.1:{server.server_port}", **options)
         self.addCleanup(client.close)
         return client
-
-    def test_earlier_cluster_gets_a_request_for_each_number(self):
-        for answer in refusal("UNSUPPORTED", "field 3"), refusal("INVALID", "upTo: '60' (expected: one of size)"):
-            client = self.client(answer, numbers(1, 1), numbers(2, 2), reserve=60)
-            with self.assertLogs("muster", "WARNING") as logs:
-                self.assertEqual([client.next_number("a"), client.next_number("a")], [1, 2])
-            self.assertEqual(len(logs.output), 1)
-            self.assertEqual(self.bodies, [{"size": 1, "upTo": 60, "inReserve": 0}, {"size": 1}, {"size": 1}])
-            self.assertEqual([bool(key) for key in self.keys], [False, True, True])
 
     def test_other_epoch_ends_a_reserve_without_a_rate(self):
         client = self.client(numbers(1, 9999), numbers(1, 1, "b"), numbers(20_000, 29_999, "b"), reserve={"a": 60})

@@ -163,10 +163,7 @@ class Keyspace:
             if error.code in ("CLOSED", "NOT_FOUND"):  # Signs of a restore. An error names no epoch.
                 with self._mutex:
                     self._reserve.end_epoch()
-            if error.code == "UNSUPPORTED" or (error.code == "INVALID" and str(error).startswith("upTo")):
-                self._reserves = False
-                self._warn_once("UNSUPPORTED", "needs feature level 6, so each number takes a request")
-            elif not self._closed.is_set():
+            if not self._closed.is_set():
                 raise
         finally:
             check_process(self._pid)

@@ -180,8 +180,6 @@ class Lock(Task):
                 if self._validity(grant) - monotonic() > self._ttl / 3:  # The same request renews a late grant.
                     return grant
             except MusterError as error:
-                if error.code == "NOT_FOUND":
-                    raise MusterError("locks need nodes of 0.4.0 and feature level 4", "UNSUPPORTED") from error
                 if error.code != "CONFLICT":
                     raise
                 if wait < POLL:

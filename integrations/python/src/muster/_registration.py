@@ -44,7 +44,6 @@ class Registration(Task):
         service, id, namespace = instance["service"], instance["id"], instance["namespace"]
         super().__init__(transport, f"registration of {service}/{id}", listener)
         self._path = path("services", service, id, namespace=namespace)
-        self._lookup = path("services", service, id=id, namespace=namespace, all="true")
         self._instance = json.loads(json.dumps(instance))  # A value that cannot be sent fails in the caller.
         self._ttl = ttl
         self._drain = drain
@@ -128,12 +127,7 @@ class Registration(Task):
         return None
 
     def _is_listed(self, renewal: Json | None) -> bool:
-        if not (renewal and self._incarnation):
-            return False
-        if "instances" in renewal:
-            return bool(renewal["instances"])
-        # Nodes before 0.4.0 do not count.
-        return any(found["lease"] == self._lease for found in self._call("GET", self._lookup).body["instances"])
+        return bool(renewal and self._incarnation and renewal["instances"])
 
     def _register(self) -> None:
         if not self._lease:

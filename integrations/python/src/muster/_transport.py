@@ -293,16 +293,10 @@ def _refusal(response: HTTPResponse, body: Json) -> Exception:
         return Retry(message, after=int(after) if after.isdecimal() else 1, node_full=bool(body.get("tryAnotherNode")))
     if not from_node or body["code"] in TRANSIENT:
         return Retry(message, uncertain=not from_node or response.status == 504)
-    if response.status == 403 and not _lacks_permission(body):
+    # The message about a missing permission contains its hint.
+    if response.status == 403 and body.get("kind") != "MISSING_PERMISSION":
         message += f"; {body['hint']}"
     return MusterError(message, body["code"])
-
-
-def _lacks_permission(body: Json) -> bool:
-    """The message of such a refusal contains its hint. Nodes up to 0.4.0 send no kind."""
-    if "kind" in body:
-        return bool(body["kind"] == "MISSING_PERMISSION")
-    return "ask an operator" in body["message"]
 
 
 def _describe(error: Exception, node: Node) -> str:

@@ -37,18 +37,6 @@ public class MusterAutoConfiguration {
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean
     public MusterClient musterClient(MusterProperties properties, OwnInstance self, Environment environment) {
-        // Delegate to the other overload: a subclass may override either one, and Spring calls only this one.
-        return environment.equals(self.environment())
-                ? musterClient(properties, self)
-                : connect(properties, self, environment);
-    }
-
-    /** Creates the client with the environment of this application. */
-    public MusterClient musterClient(MusterProperties properties, OwnInstance self) {
-        return connect(properties, self, self.environment());
-    }
-
-    private static MusterClient connect(MusterProperties properties, OwnInstance self, Environment environment) {
         MusterClient client = ConfiguredClient.connect(properties, self.service(), environment);
         if (self.isRegistered()) {
             client.openSession();

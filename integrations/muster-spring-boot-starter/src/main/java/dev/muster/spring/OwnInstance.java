@@ -42,10 +42,6 @@ public final class OwnInstance {
         this.address = new AdvertisedAddressFinder(properties.endpoints());
     }
 
-    Environment environment() {
-        return environment;
-    }
-
     /** The name of the service. */
     public String service() {
         return first(

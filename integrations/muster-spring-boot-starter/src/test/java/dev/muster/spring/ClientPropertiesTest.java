@@ -23,6 +23,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 
 /** Creates clients from the properties of an application. */
 final class ClientPropertiesTest {
@@ -86,15 +87,14 @@ final class ClientPropertiesTest {
                 });
     }
 
-    /** As it is written for release 0.5.0. */
     @Configuration(proxyBeanMethods = false)
     @EnableConfigurationProperties(MusterProperties.class)
     static final class OwnConfiguration extends MusterAutoConfiguration {
         private final List<MusterClient> created = new ArrayList<>();
 
         @Override
-        public MusterClient musterClient(MusterProperties properties, OwnInstance self) {
-            MusterClient client = super.musterClient(properties, self);
+        public MusterClient musterClient(MusterProperties properties, OwnInstance self, Environment environment) {
+            MusterClient client = super.musterClient(properties, self, environment);
             created.add(client);
             return client;
         }

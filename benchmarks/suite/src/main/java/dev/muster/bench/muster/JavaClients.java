@@ -92,19 +92,10 @@ public final class JavaClients implements Clients {
         clients = IntStream.range(0, count)
                 .mapToObj(
                         client -> new SessionStreams(failedStreams, () -> renewedNanos.set(client, System.nanoTime())))
-                .<MusterClient>map(observer -> withDefaults(
-                        new GrpcClient(options, loop, random.split(), address -> loop.connect(address, tls, observer))))
+                .<MusterClient>map(observer -> new GrpcClient(options, loop, random.split(), address -> loop.connect(address, tls, observer))
+                        .withCrashDetection())
                 .toList();
         registrations = new AtomicReferenceArray<>(count);
-    }
-
-    /** Does what the builder does. The client of an earlier release has no crash detection. */
-    private static GrpcClient withDefaults(GrpcClient client) {
-        try {
-            return client.withCrashDetection();
-        } catch (NoSuchMethodError earlierRelease) {
-            return client;
-        }
     }
 
     @Override

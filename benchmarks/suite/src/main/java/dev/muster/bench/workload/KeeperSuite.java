@@ -96,7 +96,7 @@ final class KeeperSuite implements Suite {
                 .sum();
     }
 
-    /** A keeper of 0.5.0 watches a process only if it is a JVM when the unit becomes ready, so each has a probe. */
+    /** Each unit has a probe, so that it becomes ready only when its JVM runs. */
     private static Path manifests(Path folder) throws IOException, URISyntaxException {
         Path classes = Path.of(IdleJvm.class
                 .getProtectionDomain()
