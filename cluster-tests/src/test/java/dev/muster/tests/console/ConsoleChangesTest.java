@@ -164,22 +164,6 @@ final class ConsoleChangesTest {
     }
 
     @Test
-    void aLowFeatureLevelIsNamed(TestCluster cluster) {
-        DoomedHost.register(cluster, "10.0.9.4", List.of("early"), TTL);
-        Browser browser = registerAndOpen(cluster, "upgraded");
-        editNodes(browser, "Object.assign(nodes[0].status, { featureLevel: 3, warnings: ['old level'] })");
-        browser.awaitText("old level");
-        browser.go("hosts?host=10.0.9.4");
-        browser.awaitText("Lost here");
-        assertThat(browser.texts("button:disabled[title*='feature level 4']")).containsExactly("Acknowledge");
-        browser.click("Start maintenance");
-        browser.awaitText("muster upgrade finish");
-        assertThat(browser.texts("dialog").get(0)).contains("This needs feature level 5, and the cluster has 3.");
-        browser.go("locks");
-        browser.awaitText("This needs feature level 4, and the cluster has 3.");
-    }
-
-    @Test
     void theFirstElectionIsNoSignOfTrouble(TestCluster cluster) {
         Browser browser = registerAndOpen(cluster, "founded");
         String counted = """

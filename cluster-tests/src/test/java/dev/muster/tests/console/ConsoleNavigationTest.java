@@ -39,21 +39,21 @@ final class ConsoleNavigationTest {
     }
 
     @Test
-    void oldLinksKeepTheirFilter(TestCluster cluster) {
+    void linksKeepTheirFilter(TestCluster cluster) {
         cluster.client().writeDirect(Change.register(instance("sick").status(InstanceStatus.DOWN)));
-        Browser browser = open(cluster, "services?trouble=true");
+        Browser browser = open(cluster, "services?show=down,degraded");
         browser.awaitTexts("[aria-pressed=true], td.name", "Trouble 1", "sick");
         browser.click("All 61");
         browser.awaitText("50 of 61 services");
     }
 
     @Test
-    void oldLinksKeepTheirPlaceInALedger(TestCluster cluster) throws Exception {
+    void linksKeepTheirPlaceInALedger(TestCluster cluster) throws Exception {
         ConsoleTest.send(cluster.node(1), "PUT", "/v1/keyspaces/old", "{\"width\":64}");
         for (int i = 0; i < 2; i++) {
             ConsoleTest.send(cluster.node(1), "POST", "/v1/keyspaces/old/next", "{\"size\":10}");
         }
-        Browser browser = open(cluster, "keyspaces/old?above=9");
+        Browser browser = open(cluster, "keyspaces/old?pageToken=9");
         browser.awaitTexts("td.name", "10 to 19");
         browser.click("First page");
         browser.awaitTexts("td.name", "0 to 9", "10 to 19");

@@ -11,7 +11,6 @@ import { rememberScroll, restoreScroll } from './base/scroll.js';
 import { addRevision } from './charts/throughput.js';
 import { attempt, get } from './data/api.js';
 import { CREDENTIALS_INTERVAL_MILLIS, readExpiring } from './data/credentials.js';
-import { noteFeatureLevel } from './data/feature-level.js';
 import { listProblems, summarize } from './data/fleet.js';
 import { readVisibleKeyspaces } from './data/keyspaces.js';
 import { recentLeaderChanges } from './data/leader-changes.js';
@@ -94,7 +93,6 @@ async function readCluster() {
   /** @type {{nodes: Member[]}} */
   const { nodes } = await get('v1/cluster', {}, CLUSTER_TIMEOUT_MILLIS);
   addRevision(Math.max(...nodes.map(({ status }) => status?.revision ?? 0)));
-  noteFeatureLevel(nodes);
   return { nodes, leaderChanges: recentLeaderChanges(nodes) };
 }
 

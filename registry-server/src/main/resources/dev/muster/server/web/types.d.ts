@@ -61,7 +61,6 @@ export type NodeStatus = {
   diskMillis: number;
   leaderFaults?: string[];
   uptimeMillis: number;
-  featureLevel: number;
   version: string;
   certificateExpires?: string;
   warnings: string[];

@@ -14,16 +14,6 @@ function decode(segment) {
   }
 }
 
-/**
- * Translates the parameters in links of release 0.3.0.
- * @type {(parameters: Record<string, string>) => Record<string, string>}
- */
-const translated = ({ trouble, above, ...others }) => ({
-  ...(trouble && { show: TROUBLE }),
-  ...(above && { pageToken: above }),
-  ...others,
-});
-
 /** @returns {Route} */
 export function currentRoute() {
   const [, address = '', parameters] = /^#?\/?([^?]*)\??(.*)$/s.exec(location.hash) ?? [];
@@ -31,7 +21,7 @@ export function currentRoute() {
   return {
     // As in the API, a service without a namespace belongs to the default one.
     segments: segments[0] === 'services' && segments.length === 2 ? ['services', 'default', segments[1]] : segments,
-    parameters: translated(Object.fromEntries(new URLSearchParams(parameters))),
+    parameters: Object.fromEntries(new URLSearchParams(parameters)),
   };
 }
 

@@ -2,7 +2,6 @@
 /** Calls the JSON API of the node that serves this page. URLs are relative to the page, which can be below a path of a proxy. */
 import { adjustClock, now } from '../base/clock.js';
 import { query } from '../base/route.js';
-import { RAISE_LEVEL } from './feature-level.js';
 /** @import { Outcome, Query } from '../types.js' */
 
 const TOKEN = 'muster-token';
@@ -22,7 +21,7 @@ export const token = {
 const HINTS = {
   400: '',
   401: 'sign in with a valid token',
-  501: RAISE_LEVEL,
+  501: 'upgrade all nodes, and raise the feature level with "muster upgrade finish"',
   503: 'try again when the nodes serve',
   504: 'look at the page again when the nodes serve',
 };
@@ -108,12 +107,8 @@ export async function read(url, parameters = {}) {
  * @type {(method: string, url: string, body: string) => Promise<Response>}
  */
 function sendOnce(method, url, body) {
-  const headers = { 'content-type': 'application/json' };
   const key = crypto.getRandomValues(new Uint32Array(4)).join('-');
-  return send(method, url, { headers: { ...headers, 'idempotency-key': key }, body }).catch((error) =>
-    // Feature level 1 has no keys.
-    error.status === 501 && error.isRefusal ? send(method, url, { headers, body }) : Promise.reject(error),
-  );
+  return send(method, url, { headers: { 'content-type': 'application/json', 'idempotency-key': key }, body });
 }
 
 /**

@@ -4,11 +4,6 @@ import { shortName } from '../base/text.js';
 import { read, write } from './api.js';
 /** @import { Maintenance, Scope } from '../types.js' */
 
-export const MAINTENANCE_LEVEL = 5;
-
-/** The level of conditions and aliases. */
-export const GUARDS_LEVEL = 6;
-
 /** @type {(pageSize: number) => Promise<{entries: {maintenance: Maintenance, instances: number, mayChange: boolean}[], nextPageToken: string}>} */
 export const listMaintenance = (pageSize) => read('v1/maintenance', { pageSize });
 

@@ -4,7 +4,6 @@ import { html } from '../base/html.js';
 import { sortedBy } from '../base/order.js';
 import { duration, number } from '../base/text.js';
 import { attempt, get } from '../data/api.js';
-import { levelObstacle } from '../data/feature-level.js';
 import { isLock, listInstances } from '../data/instance-list.js';
 import { Card, Empty } from '../parts/blocks.js';
 import { Badge, Link, Time } from '../parts/inline.js';
@@ -17,14 +16,11 @@ const TIMEOUT_MILLIS = 3_000;
 export const title = () => 'Locks';
 
 /**
- * Only the leader knows the waiters, from feature level 4. Each node knows the holders, which are instances.
+ * Only the leader knows the waiters. Each node knows the holders, which are instances.
  * @returns {Promise<{locks: HeldLock[], isComplete: boolean, error?: Failure}>}
  */
 export async function load() {
-  const message = levelObstacle(4);
-  const { value, error } = await attempt(
-    message ? Promise.reject(new Error(message)) : get('v1/locks', {}, TIMEOUT_MILLIS),
-  );
+  const { value, error } = await attempt(get('v1/locks', {}, TIMEOUT_MILLIS));
   if (value) {
     return { locks: value.locks, isComplete: !value.next };
   }
@@ -81,5 +77,5 @@ export const view = ({ locks, isComplete, error }) => html`<${Card}>
         title="No process holds a lock"><code>muster lock</code> runs a command while it holds one.<//>`
   }
   ${!isComplete && html`<p class="card-foot"><span>There are more. <code>muster locks ls</code> lists all.</span></p>`}
-  ${error && html`<p class="card-foot">Waiters and revoked locks are not known: ${levelObstacle(4) ?? error.message}</p>`}
+  ${error && html`<p class="card-foot">Waiters and revoked locks are not known: ${error.message}</p>`}
 <//>`;

@@ -49,7 +49,6 @@ export async function load({ parameters: { namespace } }) {
     listServices({ namespace, pageSize: SHOWN_SERVICES, stripSeconds: 3_600 }),
     listHosts({ namespace, pageSize: SHOWN_HOSTS }),
     attempt(lastLeaderChange()),
-    // Nodes of older releases do not know the call.
     attempt(listMaintenance(LISTED_MAINTENANCE)),
     attempt(readIncidents(namespace ? { namespace } : {})),
   ]);

@@ -98,7 +98,6 @@ export const view = (use) => html`
         ['Stored results', use.storedResultBytes > 0 && `${size(use.storedResultBytes)}, outside of the quota`],
       ],
     })}</div>
-    ${!use.kinds.length && html`<p class="card-foot">The leader has an earlier release, which reports only services.</p>`}
   <//>
   ${card('Largest namespaces', NAMESPACES, use.namespaces, ({ namespace }) => namespace)}
   <div class="columns even">

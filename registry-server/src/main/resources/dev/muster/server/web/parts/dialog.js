@@ -135,14 +135,13 @@ async function prepareAndAsk(change) {
 }
 
 /**
- * A button for a change. `missing` names a permission that it needs and the user does not have. `obstacle` is another reason
- * why it cannot work.
- * @param {{label: string, change: Change | PreparedChange, missing?: string | false, obstacle?: string}} props
+ * A button for a change. `missing` names a permission that it needs and the user does not have.
+ * @param {{label: string, change: Change | PreparedChange, missing?: string | false}} props
  */
-export const Action = ({ label, change, missing, obstacle }) => html`<button
+export const Action = ({ label, change, missing }) => html`<button
   type="button"
   class=${'isDangerous' in change && change.isDangerous ? 'danger' : undefined}
-  disabled=${Boolean(missing || obstacle)}
-  title=${missing ? `You need the permission ${missing}.` : obstacle}
+  disabled=${Boolean(missing)}
+  title=${missing ? `You need the permission ${missing}.` : undefined}
   onClick=${() => ('prepare' in change ? prepareAndAsk(change) : show(Question, { change }))}
 >${label}</button>`;

@@ -2,7 +2,6 @@
 /** The changes of an instance. Each names the incarnation, so it cannot affect a process that has registered in the meantime. */
 import { html } from '../base/html.js';
 import { ApiError, path, write } from '../data/api.js';
-import { levelObstacle } from '../data/feature-level.js';
 import { isLock } from '../data/instance-list.js';
 import { checkOf } from '../data/reasons.js';
 import { siteOf } from '../data/sites.js';
@@ -63,11 +62,11 @@ function prospect(instance) {
 }
 
 /**
- * A check finds the status again that a drain hides. Under a lease the registry keeps it, from feature level 5 on.
+ * A check finds the status again that a drain hides. Under a lease the registry keeps it.
  * @param {Explanation} instance
  */
 function undoing(instance) {
-  const isKept = checkOf(instance) || (instance.lease && !levelObstacle(5));
+  const isKept = checkOf(instance) || instance.lease;
   const status = ownStatusOf(instance);
   return isKept || status === 'up' ? 'You can undo this.' : `If you undo this, it is up, and no longer ${status}.`;
 }
@@ -111,7 +110,7 @@ const reweigh = (instance, isLast) => ({
 /** @type {(instance: Explanation, isLast?: boolean) => Change} */
 const deregister = (instance, isLast) => ({
   title: `Deregister ${instance.id}?`,
-  text: `${warning(instance, isLast)}It leaves all lookups at once. If its process still runs, it usually returns within seconds; with a client of 0.3.0 or older, it may stay away until you restart it. To keep calls away, drain it.`,
+  text: `${warning(instance, isLast)}It leaves all lookups at once. If its process still runs, it usually returns within seconds. To keep calls away, drain it.`,
   confirm: 'Deregister',
   isDangerous: true,
   run: async () => {

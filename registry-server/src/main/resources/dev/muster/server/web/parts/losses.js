@@ -2,7 +2,6 @@
 /** Losses with a common cause, and how they are acknowledged. */
 import { html } from '../base/html.js';
 import { ago, count, number, withSeconds } from '../base/text.js';
-import { levelObstacle } from '../data/feature-level.js';
 import { acknowledge, acknowledgedText } from '../data/fleet.js';
 import { Action } from './dialog.js';
 import { serviceName, severityOf } from './fleet-columns.js';
@@ -27,7 +26,6 @@ export const Acknowledge = ({ filter, subject, lost, down, revision, permitted }
   Action({
     label: 'Acknowledge',
     missing: !permitted && 'register',
-    obstacle: levelObstacle(4),
     change: {
       title: `Acknowledge ${permitted < lost ? `${number(permitted)} of ` : ''}${count(lost, 'loss', 'losses')} of ${subject}?`,
       text:

@@ -3,10 +3,7 @@
 import { html } from '../base/html.js';
 import { count, list, number, shortName } from '../base/text.js';
 import { ApiError } from '../data/api.js';
-import { RAISE_LEVEL, levelObstacle } from '../data/feature-level.js';
 import {
-  GUARDS_LEVEL,
-  MAINTENANCE_LEVEL,
   endMaintenance,
   isExempt,
   previewMaintenance,
@@ -65,7 +62,7 @@ const fields = (preview) => html`
  */
 function guard({ emptied, emptiedTotal }) {
   const condition = emptiedTotal === emptied.length ? { keep: 1, mayEmpty: emptied } : {};
-  return levelObstacle(GUARDS_LEVEL) ? {} : { confirmed: emptiedTotal > 0, ...condition };
+  return { confirmed: emptiedTotal > 0, ...condition };
 }
 
 /** @type {(scope: Scope, seen: Preview, form: FormData) => Promise<string>} */
@@ -83,10 +80,6 @@ async function start(scope, seen, form) {
 
 /** @type {(scope: Scope) => Promise<Omit<Change, 'title'>>} */
 async function question(scope) {
-  const obstacle = levelObstacle(MAINTENANCE_LEVEL);
-  if (obstacle) {
-    throw Object.assign(new ApiError(400, { message: obstacle }), { hint: RAISE_LEVEL });
-  }
   const preview = await previewMaintenance(scope);
   const { instances, services, emptiedTotal } = preview;
   return {
