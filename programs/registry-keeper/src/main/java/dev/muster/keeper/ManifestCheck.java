@@ -77,13 +77,9 @@ final class ManifestCheck {
 
     private void checkRegistration(Manifest unit) {
         RegistryRules.refusal(unit)
-                .ifPresentOrElse(refusal -> problems.put(unit.name(), refusal + " [" + unit.name() + ".yaml]"), () -> {
-                    valid.add(unit);
-                    RegistryRules.refusalAtFirstLevel(unit)
-                            .ifPresent(refusal -> err.println(unit.unit()
-                                    + ": listed by clusters of feature level 2 or higher only, see 'muster status': "
-                                    + refusal));
-                });
+                .ifPresentOrElse(
+                        refusal -> problems.put(unit.name(), refusal + " [" + unit.name() + ".yaml]"),
+                        () -> valid.add(unit));
     }
 
     private void printTable(int maxWidth) {

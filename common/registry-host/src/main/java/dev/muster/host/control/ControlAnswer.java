@@ -9,7 +9,7 @@ import java.util.Optional;
  * clients poll with {@link Request.Ps}.
  *
  * @param said the result, as a sentence
- * @param start the sequence number of the unit's start for whose readiness the client should wait; keepers up to 0.2.0 omit it
+ * @param start the sequence number of the unit's start for whose readiness the client should wait
  * @param longestMillis the maximum time until the unit is ready or down
  * @param remark a further message for the operator
  */

@@ -32,7 +32,7 @@ public record ReleaseList(List<Entry> releases, Optional<String> previous) imple
      * @param atMillis its time in epoch milliseconds
      * @param version the version in its manifest; empty if there is none
      * @param cause why it has failed; otherwise empty
-     * @param attribution who has deployed it, and its label; keepers up to 0.7.0 omit it
+     * @param attribution who has deployed it, and its label
      */
     public record Entry(
             String release,

@@ -90,7 +90,7 @@ public sealed interface Request<A extends Answer> {
      *
      * @param dryRun only plans the changes
      * @param force stops old processes even if the registry or a proxy does not confirm the switch
-     * @param attribution who asks for the rollout, as the client says. Keepers up to 0.7.0 ignore it
+     * @param attribution who asks for the rollout, as the client says
      */
     record RolloutOptions(boolean dryRun, boolean force, Attribution attribution) {
         public RolloutOptions(boolean dryRun, boolean force) {
@@ -119,7 +119,7 @@ public sealed interface Request<A extends Answer> {
     }
 
     /**
-     * Lists the units. Both options make the answer slower, and keepers before 0.7.0 ignore them.
+     * Lists the units. Both options make the answer slower.
      *
      * @param exposure asks for {@link UnitList#exposure}
      * @param maintenance asks for {@link UnitStatus#maintenance} and {@link UnitStatus#memoryBytes}; ignored with {@code exposure}
@@ -135,7 +135,7 @@ public sealed interface Request<A extends Answer> {
 
         @Override
         public JsonObject toJson() {
-            // The flag "exposure" is sent as a string, as release 0.7.0 does.
+            // The flag "exposure" is sent as a string, as the previous release does.
             return Verb.PS
                     .writer()
                     .text(Field.EXPOSURE, exposure ? Optional.of("true") : Optional.empty())

@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param log the last lines that the failed program has written
  * @param logHint tells the operator how to see the whole log
  * @param warnings problems of units that do not make the rollout fail
- * @param probing whether the first probe of a unit without a process is pending, so that further warnings may follow; keepers before 0.7.0 omit it
+ * @param probing whether the first probe of a unit without a process is pending, so that further warnings may follow
  * @param listening the ports at which the new process listens while it is not ready, as a sentence; otherwise empty
  */
 public record RolloutProgress(

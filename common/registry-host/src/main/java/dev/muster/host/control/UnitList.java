@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * The units of a keeper.
  *
- * @param registry why the keeper cannot reach the registry; empty if it can, and always empty from a keeper of release 0.1.0
+ * @param registry why the keeper cannot reach the registry; empty if it can
  * @param shutDown whether the keeper has shut down its units
  * @param exposure a warning if units can read secrets of the keeper or a node; only on request
  */

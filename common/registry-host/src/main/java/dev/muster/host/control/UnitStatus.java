@@ -36,7 +36,7 @@ import java.util.Optional;
  * @param capHasNoEffect whether the manifest has {@code memory.cap}, but the keeper sees no JVM
  * @param sizes the heap of a JVM, and each size that has grown
  * @param second the other process during a replacement
- * @param instance the key with which the unit is registered; keepers up to 0.5.0 omit it
+ * @param instance the key with which the unit is registered
  * @param probeWarning warnings about the probes
  * @param deployment the progress of a running deployment
  * @param announcing whether the unit has just become ready, and the registry has not confirmed that yet

@@ -13,8 +13,7 @@ import dev.muster.v1.RegisterRequest;
 import java.util.Optional;
 
 /**
- * Applies the registry's validation rules to the registration of a unit without contacting a registry. The rules depend
- * on the feature level of the cluster, which is unknown here. Stateless.
+ * Applies the registry's validation rules to the registration of a unit without contacting a registry. Stateless.
  */
 public final class RegistryRules {
     private static final int ANY_PORT = 1;
@@ -22,21 +21,14 @@ public final class RegistryRules {
 
     private RegistryRules() {}
 
-    /**
-     * The reason why a registry of this release rejects the unit at any feature level; empty if it accepts the unit.
-     */
+    /** The reason why the registry rejects the unit; empty if it accepts the unit. */
     public static Optional<String> refusal(Manifest manifest) {
-        return manifest.listing().flatMap(listing -> refusal(listing, Limits.FEATURE_LEVEL));
+        return manifest.listing().flatMap(RegistryRules::refusal);
     }
 
-    /** The reason why a cluster at feature level 1 rejects the unit; empty if it accepts the unit. */
-    public static Optional<String> refusalAtFirstLevel(Manifest manifest) {
-        return manifest.listing().flatMap(listing -> refusal(listing, 1));
-    }
-
-    private static Optional<String> refusal(Listing listing, int featureLevel) {
+    private static Optional<String> refusal(Listing listing) {
         try {
-            Validation.forFeatureLevel(featureLevel).register(request(listing));
+            Validation.forFeatureLevel(Limits.FEATURE_LEVEL).register(request(listing));
             return Optional.empty();
         } catch (Rejection e) {
             return Optional.of(toManifestKeys(e.error().getMessage(), listing));

@@ -45,7 +45,7 @@ final class InstanceOwners {
         try {
             return lookup(key, key.id()).stream().findFirst();
         } catch (MusterException e) {
-            if (e.reason() == MusterException.Reason.INVALID || e.reason() == MusterException.Reason.UNSUPPORTED) {
+            if (e.reason() == MusterException.Reason.INVALID) {
                 // An invalid key has no owner. The registration itself reports the invalid key.
                 return Optional.empty();
             }

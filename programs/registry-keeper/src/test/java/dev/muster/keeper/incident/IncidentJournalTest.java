@@ -3,6 +3,7 @@ package dev.muster.keeper.incident;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.keeper.disk.TextChecksum;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -35,11 +36,11 @@ final class IncidentJournalTest {
     }
 
     @Test
-    void aTypeThatRelease010DoesNotKnowStandsBesideOneThatItKnows() throws IOException {
-        try (IncidentJournal journal = IncidentJournal.open(folder)) {
-            journal.append(new Incident(0, "a.1", 1, "NOT_LISTED", "a", null, null, null, "text"));
-        }
-        assertThat(folder.resolve("incidents.log")).content().contains("\"type\":\"ROUTES_KEPT_BACK\"");
+    void storedSubstituteTypeIsReadAsTheTrueOne() throws IOException {
+        String line = """
+                {"number":1,"id":"a.1","atMillis":1,"type":"ROUTES_KEPT_BACK","laterType":"NOT_LISTED","unit":"a","text":"text"}\
+                """;
+        Files.writeString(folder.resolve("incidents.log"), TextChecksum.prepend(line) + "\n");
         try (IncidentJournal journal = IncidentJournal.open(folder)) {
             assertThat(journal.newest(1, each -> true).get(0).type()).isEqualTo("NOT_LISTED");
         }

@@ -18,7 +18,6 @@ import dev.muster.keeper.unit.replacement.MemoryIncident;
 import dev.muster.keeper.unit.replacement.Replacement;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
@@ -92,11 +91,10 @@ public final class MemoryHealing {
         budgets.keySet().retainAll(grown.sizes().keySet());
     }
 
-    public MemoryRecord toRecord(ErrorCounts reported) {
+    public MemoryRecord toRecord() {
         Map<MemoryOption, Integer> counts = new EnumMap<>(MemoryOption.class);
         budgets.forEach((option, budget) -> counts.put(option, budget.used()));
-        int most = counts.isEmpty() ? 0 : Collections.max(counts.values());
-        return new MemoryRecord(grown.sizes(), most, reported, grown.bases(), counts, refusals.toRecord());
+        return new MemoryRecord(grown.sizes(), 0, ErrorCounts.NONE, grown.bases(), counts, refusals.toRecord());
     }
 
     public GrownSizes grown() {

@@ -11,9 +11,8 @@ import org.jspecify.annotations.Nullable;
  * The persistent state of a unit's memory healing. Immutable. Part of the unit's file.
  *
  * @param sizes the grown sizes in bytes
- * @param restarts the highest value in {@code replacements}; for compatibility with Muster 0.5.0 and older
- * @param reported the counts of the handled errors of the serving process; written and read for compatibility with
- *     Muster 0.5.0 and older
+ * @param restarts the replacements in files up to release 0.5.0; otherwise 0
+ * @param reported the counts of the handled errors in files up to release 0.5.0; otherwise zeros, because release 0.8.0 requires the field
  * @param bases what the operator had configured when each size first grew; null up to 0.5.0
  * @param replacements the replacements for each size since its last quiet period; null up to 0.5.0
  * @param refused the recent error that has led to no replacement, if there is one

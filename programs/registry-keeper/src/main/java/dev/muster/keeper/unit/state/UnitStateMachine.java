@@ -141,7 +141,7 @@ public final class UnitStateMachine {
                 record.claim(),
                 idSlot,
                 all.size() > 1 ? all.get(1).toRecord().withSlot(1 - idSlot) : null,
-                memory.toRecord(first.error().mark().counts()),
+                memory.toRecord(),
                 record.details(),
                 processes.replacement().map(Replacement::toRecord).orElse(null),
                 incidents,
