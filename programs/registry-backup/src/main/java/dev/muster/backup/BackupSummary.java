@@ -6,7 +6,6 @@ import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.keyspace.Ceiling;
 import dev.muster.core.keyspace.Keyspace;
-import dev.muster.core.keyspace.Keyspaces;
 import dev.muster.internal.v1.SnapshotHeader;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -71,14 +70,6 @@ public record BackupSummary(
         return narrowKeyspaces.stream()
                 .filter(name -> isClockBehind || !now.isBefore(continuesUntil.getOrDefault(name, Instant.MIN)))
                 .toList();
-    }
-
-    /**
-     * Whether, after a restore of this backup, a new keyspace refuses to issue numbers until an operator resumes it. That does not apply
-     * to keyspaces whose numbers contain the epoch id, because they cannot repeat a number.
-     */
-    public boolean closesNewKeyspaces() {
-        return featureLevel >= Keyspaces.FEATURE_LEVEL;
     }
 
     static BackupSummary of(SnapshotHeader header, RegistryState state, long bytes) {

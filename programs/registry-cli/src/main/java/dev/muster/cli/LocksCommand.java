@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli;
 
-import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.LockView;
 import dev.muster.cli.output.Output;
-import dev.muster.client.LockAdmin;
 import dev.muster.client.LockStatus;
-import dev.muster.client.MusterException;
 import dev.muster.config.DurationText;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +40,7 @@ final class LocksCommand {
             description =
                     "The state is 'held' while the owner renews the lock, 'kept' if it lasts for a fixed time, and 'revoked' if it "
                             + "was taken away and is blocked until its owner has stopped. EXPIRES is the time until it is free "
-                            + "without a renewal. EXPIRES and WAITERS need feature level 4.")
+                            + "without a renewal.")
     int ls() {
         return context.run(client -> {
             List<LockStatus> locks = client.lockAdmin().list().toList();
@@ -70,7 +67,7 @@ final class LocksCommand {
                                             + "then work at the same time. Use it only if you know that the holder has stopped.")
                     boolean now) {
         warnAboutNamespace(context);
-        Duration delay = context.callWithClient(client -> revoke(client.lockAdmin(), name, now));
+        Duration delay = context.callWithClient(client -> client.lockAdmin().revoke(name, now));
         String next = delay.isZero()
                 ? "it can be acquired now"
                 : "it can be acquired when its holder has stopped, in " + DurationText.human(delay) + " at the latest";
@@ -80,20 +77,5 @@ final class LocksCommand {
                         List.of(Long.toString(delay.toMillis())),
                         () -> LockView.revoked(name, delay));
         return ExitCode.OK.number();
-    }
-
-    private static Duration revoke(LockAdmin locks, String name, boolean now) {
-        try {
-            return locks.revoke(name, now);
-        } catch (MusterException e) {
-            if (e.reason() != MusterException.Reason.UNSUPPORTED || now) {
-                throw e;
-            }
-            throw new CliException(
-                    ExitCode.REFUSED,
-                    "lock " + name + ": below feature level 4 the next holder cannot wait for the present one; stop the"
-                            + " holder and add --now, or run 'muster upgrade finish'",
-                    e);
-        }
     }
 }

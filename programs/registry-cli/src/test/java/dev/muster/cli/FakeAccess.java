@@ -65,4 +65,9 @@ public final class FakeAccess implements AccessAdmin {
     public void revokeCredential(String principal, String id) {
         throw new UnsupportedOperationException();
     }
+
+    @Override
+    public Optional<String> revokeToken(String token) {
+        throw new UnsupportedOperationException();
+    }
 }

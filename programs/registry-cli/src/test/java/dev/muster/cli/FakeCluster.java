@@ -5,8 +5,10 @@ import dev.muster.client.BackupNeed;
 import dev.muster.client.BackupNeeds;
 import dev.muster.client.ClusterAdmin;
 import dev.muster.client.JoinStep;
+import dev.muster.client.LeaseStatus;
 import dev.muster.client.Member;
 import dev.muster.client.MemoryQuota;
+import dev.muster.client.MemoryUse;
 import dev.muster.client.MusterException;
 import dev.muster.client.NodeAnswer;
 import dev.muster.client.NodeRole;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /** The nodes of {@link FakeMuster}. They return the answers that a test sets. Not thread-safe. */
@@ -103,21 +106,26 @@ public final class FakeCluster implements ClusterAdmin {
 
     public static NodeStatus status(
             String cluster, String node, NodeRole role, String leader, boolean ready, String grey) {
-        return status(cluster, node, role, leader, ready, grey, 1, 1);
+        return status(cluster, node, role, leader, ready, grey, 6, 6);
     }
 
-    /** A node that also reports the fields that release 0.1.0 does not have. */
+    /** A node that also reports the members and its problems. */
     public static NodeAnswer<NodeStatus> telling(
             String node, int port, String notReady, List<UnreachablePort> ports, List<String> warnings) {
         List<Member> members = List.of(member("a", 7440), member("b", 7450), member("c", 7460));
         NodeRole role = node.equals("a") ? NodeRole.LEADER : NodeRole.FOLLOWER;
         return NodeAnswer.of(
                 address(port),
-                status("c-1", node, role, "a", notReady.isEmpty(), "", 1, 1, notReady, ports, warnings, members));
+                status("c-1", node, role, "a", notReady.isEmpty(), "", 6, 6, notReady, ports, warnings, members));
     }
 
     /** Returns the same answer of a node that runs another release and supports another feature level. */
     public static NodeAnswer<NodeStatus> upgraded(NodeAnswer<NodeStatus> node, String version, int supported) {
+        return running(node, version, node.answer().orElseThrow().featureLevel(), supported);
+    }
+
+    /** Returns the same answer of a node with this release and these feature levels. */
+    public static NodeAnswer<NodeStatus> running(NodeAnswer<NodeStatus> node, String version, int active, int supported) {
         NodeStatus status = node.answer().orElseThrow();
         return NodeAnswer.of(
                 node.endpoint(),
@@ -145,7 +153,7 @@ public final class FakeCluster implements ClusterAdmin {
                         status.heldLeases(),
                         status.uptime(),
                         version,
-                        status.featureLevel(),
+                        active,
                         supported,
                         status.notReady(),
                         status.unreachablePorts(),
@@ -205,7 +213,7 @@ public final class FakeCluster implements ClusterAdmin {
                 1,
                 0,
                 Duration.ofSeconds(7_384),
-                "0.1.0",
+                "0.8.0",
                 active,
                 supported,
                 notReady,
@@ -329,5 +337,25 @@ public final class FakeCluster implements ClusterAdmin {
     @Override
     public long setNamespaceQuota(String namespace, long bytes) {
         return quota().usedBytes();
+    }
+
+    @Override
+    public MemoryQuota setQuota(long bytes) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public MemoryUse memoryUse() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Stream<LeaseStatus> leases() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public OptionalInt renewLease(long lease) {
+        throw new UnsupportedOperationException();
     }
 }

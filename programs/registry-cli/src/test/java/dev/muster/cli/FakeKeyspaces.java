@@ -11,9 +11,11 @@ import dev.muster.client.KeyspaceDetails;
 import dev.muster.client.KeyspaceInfo;
 import dev.muster.client.KeyspaceOverview;
 import dev.muster.client.KeyspaceSpec;
+import dev.muster.client.KeyspaceUpdate;
 import dev.muster.client.Keyspaces;
 import dev.muster.client.LedgerRange;
 import dev.muster.client.MusterException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -101,6 +103,11 @@ public final class FakeKeyspaces implements Keyspaces {
             }
 
             @Override
+            public Key next(Duration timeout) {
+                throw new UnsupportedOperationException();
+            }
+
+            @Override
             public KeySet nextSet(int size) {
                 KeySet set = new KeySet(Key.of(first), size);
                 first += step;
@@ -117,6 +124,21 @@ public final class FakeKeyspaces implements Keyspaces {
         if (losesAnswers) {
             throw new MusterException(MusterException.Reason.UNKNOWN_OUTCOME, MusterException.Fate.UNKNOWN, "lost");
         }
-        return Keyspaces.super.create(definition);
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public KeyspaceDetails advance(String name, Key to) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public KeyspaceDetails update(String name, KeyspaceUpdate update) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public KeyspaceDetails retire(String name) {
+        throw new UnsupportedOperationException();
     }
 }

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The locks of a {@link FakeMuster}. One without a remaining time behaves as below feature level 4. Not thread-safe. */
+/** The locks of a {@link FakeMuster}. Not thread-safe. */
 public final class FakeLocks implements LockAdmin {
     public final List<LockStatus> all = new ArrayList<>();
 
@@ -25,9 +25,6 @@ public final class FakeLocks implements LockAdmin {
         LockStatus lock = list().filter(status -> status.name().equals(name))
                 .findAny()
                 .orElseThrow(() -> new MusterException(Reason.NOT_FOUND, Fate.NOT_APPLIED, "lock " + name + ": free"));
-        return now
-                ? Duration.ZERO
-                : lock.remainingTime()
-                        .orElseThrow(() -> new MusterException(Reason.UNSUPPORTED, Fate.NOT_APPLIED, "level 3"));
+        return now ? Duration.ZERO : lock.remainingTime().orElseThrow();
     }
 }

@@ -4,9 +4,11 @@ package dev.muster.cli;
 import dev.muster.cli.context.CommandSettings;
 import dev.muster.client.AccessAdmin;
 import dev.muster.client.Backups;
+import dev.muster.client.Candidate;
 import dev.muster.client.Change;
 import dev.muster.client.ClusterAdmin;
 import dev.muster.client.Consistency;
+import dev.muster.client.Election;
 import dev.muster.client.EventLog;
 import dev.muster.client.Explanations;
 import dev.muster.client.FleetAdmin;
@@ -14,12 +16,15 @@ import dev.muster.client.HealthAdmin;
 import dev.muster.client.Keyspace;
 import dev.muster.client.Keyspaces;
 import dev.muster.client.LockAdmin;
+import dev.muster.client.LockHolder;
+import dev.muster.client.LockRequest;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.LookupResult;
 import dev.muster.client.MaintenanceAdmin;
 import dev.muster.client.Moment;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
+import dev.muster.client.MusterLock;
 import dev.muster.client.Position;
 import dev.muster.client.Registration;
 import dev.muster.client.ServiceInstance;
@@ -33,12 +38,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client with the answers that a test sets, for what a {@link TestRegistry} cannot do: several nodes, older releases, failures
+ * A client with the answers that a test sets, for what a {@link TestRegistry} cannot do: several nodes, failures
  * at a chosen moment, and fixed times. Records all requests. Supports one command at a time.
  */
 public final class FakeMuster implements MusterClient {
@@ -54,7 +60,7 @@ public final class FakeMuster implements MusterClient {
     /** Runs in a followed backup, between its last piece and the failure of the node. */
     public Runnable whileSilent = () -> {};
 
-    /** The explanations of the node; null if it runs an older release. */
+    /** The explanations of the node, which a test has to set before it asks for them. */
     public @Nullable Explanations explanations;
 
     /** Whether a lookup returns the instances that were registered, instead of {@link #lookup}. */
@@ -102,17 +108,16 @@ public final class FakeMuster implements MusterClient {
         };
     }
 
-    /** Behaves like a node of release 0.3.0. */
     @Override
     public FleetAdmin fleet() {
-        throw refused(MusterException.Reason.UNSUPPORTED, "method not found");
+        throw refused(MusterException.Reason.UNAVAILABLE, "the fake knows no fleet");
     }
 
-    /** Behaves like a node of release 0.4.0, unless there is a {@link #refusal}. */
+    /** Fails, with the {@link #refusal} if there is one. */
     @Override
     public MaintenanceAdmin maintenance() {
         RuntimeException current = refusal;
-        throw current == null ? refused(MusterException.Reason.UNSUPPORTED, "method not found") : current;
+        throw current == null ? refused(MusterException.Reason.UNAVAILABLE, "the fake knows no maintenance") : current;
     }
 
     @Override
@@ -147,11 +152,7 @@ public final class FakeMuster implements MusterClient {
     @Override
     public Explanations explain(LookupQuery query) {
         ask(query);
-        if (explanations == null) {
-            throw new MusterException(
-                    MusterException.Reason.UNSUPPORTED, MusterException.Fate.NOT_APPLIED, "an older release");
-        }
-        return explanations;
+        return Objects.requireNonNull(explanations);
     }
 
     @Override
@@ -200,9 +201,6 @@ public final class FakeMuster implements MusterClient {
     @Override
     public WriteResult writeDirect(Change change) {
         ask(change);
-        if (change instanceof Change.Update update && update.update().isDrain()) {
-            throw refused(MusterException.Reason.UNSUPPORTED, "release 0.4.0 does not know this field");
-        }
         return new WriteResult(FakeCluster.POSITION, List.of(change instanceof Change.Register ? 17L : 0L));
     }
 
@@ -270,6 +268,41 @@ public final class FakeMuster implements MusterClient {
     @Override
     public void close() {
         closed = true;
+    }
+
+    @Override
+    public WriteResult writeAllDirect(List<Change> changes) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<WriteResult> writeAllDirectAsync(List<Change> changes) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Keyspace keyspace(String name, Duration reserve) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public MusterLock lock(LockRequest request) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<MusterLock> lockAsync(LockRequest request) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Stream<LockHolder> locks() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Election elect(String name, Candidate candidate) {
+        throw new UnsupportedOperationException();
     }
 
     private LookupResult registered() {

@@ -6,6 +6,7 @@ import dev.muster.client.MusterException;
 import dev.muster.client.Registration;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.Subscription;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -79,5 +80,15 @@ public final class FakeRegistration implements Registration {
     public void close() {
         whileClosing.run();
         closed = true;
+    }
+
+    @Override
+    public void replace(ServiceInstance instance) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<Void> drainAsync(Duration notice) {
+        throw new UnsupportedOperationException();
     }
 }

@@ -58,14 +58,6 @@ final class LocksCommandTest {
     }
 
     @Test
-    void oldClusterNeedsTheOption() {
-        Run refused = shell.run("locks", "revoke", "old");
-
-        assertThat(refused.exitCode()).isEqualTo(4);
-        assertThat(refused.messages()).contains("add --now");
-    }
-
-    @Test
     void onlyTheDeregistrationOfALockHasANote() {
         assertThat(shell.run("services", "deregister", "--namespace", "locks", "report/holder")
                         .messages())

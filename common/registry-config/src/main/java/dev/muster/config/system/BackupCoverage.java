@@ -10,7 +10,7 @@ import java.util.TreeMap;
 
 /**
  * Finds the backups that lack a change of keyspaces, of the feature level or of access. The nodes use it for the list of problems, and
- * {@code muster status} for its warnings, which also work with nodes of earlier releases. Pure functions.
+ * {@code muster status} for its warnings. Pure functions.
  *
  * <p>Each directory with regular backups is judged by its own report, because a restore takes the newest file of any one of them. Without
  * such a directory, a followed backup is enough, or one that a node has sent, and access is not judged: each cluster with TLS would have
@@ -18,8 +18,8 @@ import java.util.TreeMap;
  */
 public final class BackupCoverage {
     public static final String KEYSPACE_CHANGE = "the last change of keyspaces or of the feature level";
-    public static final String ACCESS_CHANGE = "the last change of access";
-    public static final String SAVE_BY_HAND = "run 'muster backup save FILE' after such a change";
+    private static final String ACCESS_CHANGE = "the last change of access";
+    private static final String SAVE_BY_HAND = "run 'muster backup save FILE' after such a change";
 
     private static final String RISK = ", so a restore can lose that change and issue numbers twice";
     private static final String SAVED_SOON = "'muster backup run' saves one within a minute, otherwise read its log";
@@ -139,7 +139,7 @@ public final class BackupCoverage {
                     Optional.of(directory),
                     "the newest backup in " + directory.place() + (need.exact() ? " lacks " : " may lack ")
                             + KEYSPACE_CHANGE + RISK,
-                    "upgrade its 'muster backup run' to 0.7.0 or newer, and until then run 'muster backup save FILE'"));
+                    "upgrade its 'muster backup run', and until then run 'muster backup save FILE'"));
         }
         return Optional.of(behind(directory, KEYSPACE_CHANGE + " yet" + RISK));
     }
@@ -159,7 +159,7 @@ public final class BackupCoverage {
                     Reason.OLD_PROGRAM,
                     Optional.of(directory),
                     "the newest backup in " + directory.place() + " may lack " + ACCESS_CHANGE
-                            + ", because its 'muster backup run' is older than 0.8.0",
+                            + ", because its 'muster backup run' is too old",
                     "until it is upgraded, " + SAVE_BY_HAND));
         }
         return need.isMetBy(directory.revision(), fingerprint)

@@ -44,7 +44,7 @@ public final class BackupNames {
 
     private BackupNames() {}
 
-    /** Returns the beginning of the instance ids of a host, with only characters that are valid at every feature level. */
+    /** Returns the beginning of the instance ids of a host, with only characters that are valid in an id. */
     public static String idPrefix(String host) {
         String name = host.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-") + "-";
         return name.substring(Math.max(0, name.length() - MAX_HOST_CHARS)).replaceFirst("^-+", "");

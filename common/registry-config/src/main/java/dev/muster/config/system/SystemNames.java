@@ -11,7 +11,6 @@ public final class SystemNames {
 
     /**
      * The key in a keeper's metadata that lists the endpoint hosts of its units with a process, separated by commas.
-     * Keepers up to release 0.6.0 lack it.
      */
     public static final String KEEPER_ADDRESSES = "addresses";
 

@@ -21,7 +21,7 @@ public final class UnitNames {
 
     /**
      * The key in a keeper's metadata that says whether it publishes its units: {@link #PUBLISHED}, or {@link #REFUSED} after a write
-     * that the registry has refused. Keepers up to release 0.7.0 lack it.
+     * that the registry has refused.
      */
     public static final String KEEPER_UNITS = "units";
 

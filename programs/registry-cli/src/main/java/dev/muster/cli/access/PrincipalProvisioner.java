@@ -7,7 +7,6 @@ import dev.muster.client.AccessAdmin;
 import dev.muster.client.AccessList;
 import dev.muster.client.AccessRole;
 import dev.muster.client.AccessRule;
-import dev.muster.client.MusterException;
 import dev.muster.client.Principal;
 import dev.muster.config.system.SystemNames;
 import java.util.ArrayList;
@@ -57,27 +56,16 @@ public final class PrincipalProvisioner {
      * certificates already identifies another principal.
      */
     public void admit(List<Wanted> wanted) {
-        try {
-            AccessList list = access.list();
-            wanted.forEach(each -> requireFreeCertificate(each.name(), list));
-            if (wanted.stream().anyMatch(each -> each.role().equals(NOTIFIER.name()))
-                    && list.roles().stream().noneMatch(role -> role.name().equals(NOTIFIER.name()))) {
-                access.setRole(NOTIFIER);
-            }
-            wanted.forEach(this::admit);
-            if (list.open()) {
-                messages.accept("warning: access is open, so every caller may do everything, whatever its role;"
-                        + " 'muster access restrict' limits access to principals with a role");
-            }
-        } catch (MusterException e) {
-            if (e.reason() != MusterException.Reason.UNSUPPORTED) {
-                throw e;
-            }
-            throw new CliException(
-                    ExitCode.REFUSED,
-                    "the cluster cannot have principals yet (expected: feature level 2 or higher); run muster upgrade"
-                            + " finish",
-                    e);
+        AccessList list = access.list();
+        wanted.forEach(each -> requireFreeCertificate(each.name(), list));
+        if (wanted.stream().anyMatch(each -> each.role().equals(NOTIFIER.name()))
+                && list.roles().stream().noneMatch(role -> role.name().equals(NOTIFIER.name()))) {
+            access.setRole(NOTIFIER);
+        }
+        wanted.forEach(this::admit);
+        if (list.open()) {
+            messages.accept("warning: access is open, so every caller may do everything, whatever its role;"
+                    + " 'muster access restrict' limits access to principals with a role");
         }
     }
 

@@ -6,7 +6,6 @@ import dev.muster.client.AccessList;
 import dev.muster.client.Consistency;
 import dev.muster.client.HealthAdmin;
 import dev.muster.client.MusterClient;
-import dev.muster.client.MusterException;
 import java.util.List;
 
 /** Ends the access of a service that {@code muster undeploy} has removed from its last host. It can be repeated. Stateless. */
@@ -39,23 +38,12 @@ public final class ServiceAccessRevoker {
         return others;
     }
 
-    /**
-     * Returns the keepers that report a unit of the service. Returns none for nodes up to release 0.7.0, which do not track units.
-     * Then only the hosts recorded in the operator's directory, which {@code muster undeploy} checks first, show whether the service
-     * runs elsewhere.
-     */
+    /** Returns the keepers that report a unit of the service. */
     private static List<String> keepersOf(MusterClient client, String service) {
-        try {
-            return client.health().units("", service, Consistency.LINEARIZABLE).stream()
-                    .filter(unit -> unit.manifest().equals(service))
-                    .map(HealthAdmin.Unit::host)
-                    .distinct()
-                    .toList();
-        } catch (MusterException e) {
-            if (e.reason() != MusterException.Reason.UNSUPPORTED) {
-                throw e;
-            }
-            return List.of();
-        }
+        return client.health().units("", service, Consistency.LINEARIZABLE).stream()
+                .filter(unit -> unit.manifest().equals(service))
+                .map(HealthAdmin.Unit::host)
+                .distinct()
+                .toList();
     }
 }

@@ -23,8 +23,6 @@ import java.util.stream.Stream;
  * events.
  */
 public final class StaleBackupWarnings {
-    private static final String UNKNOWN = "it is unknown whether the backups contain ";
-
     private StaleBackupWarnings() {}
 
     /** Returns the warnings, each with its remedy after a semicolon. {@code nodes} are the answers to the request for the status. */
@@ -55,7 +53,8 @@ public final class StaleBackupWarnings {
                             of(keyspaces, listed.instances()).stream(), ofAccess(needs, listed.instances()).stream())
                     .toList();
         } catch (MusterException e) {
-            return List.of(UNKNOWN + BackupCoverage.KEYSPACE_CHANGE + "; run this again after correcting the cause: "
+            return List.of("it is unknown whether the backups contain " + BackupCoverage.KEYSPACE_CHANGE
+                    + "; run this again after correcting the cause: "
                     + e.detail());
         }
     }
@@ -69,9 +68,7 @@ public final class StaleBackupWarnings {
         Optional<BackupNeed> newest = needs.stream()
                 .max(Comparator.comparingLong(need -> need.position().revision()));
         if (newest.isEmpty()) {
-            return BackupCoverage.regular(reports).isEmpty()
-                    ? List.of()
-                    : unknown(BackupCoverage.KEYSPACE_CHANGE, "0.7.0");
+            return List.of();
         }
         BackupNeed need = newest.get();
         return sentences(BackupCoverage.ofKeyspaces(
@@ -89,20 +86,12 @@ public final class StaleBackupWarnings {
                 .flatMap(need -> need.access().stream())
                 .max(Comparator.comparingLong(BackupNeeds.Access::revision));
         if (newest.isEmpty()) {
-            return needs.isEmpty()
-                            || BackupCoverage.regular(reports).stream().allMatch(directory -> directory.revision() == 0)
-                    ? List.of()
-                    : unknown(BackupCoverage.ACCESS_CHANGE, "0.8.0");
+            return List.of();
         }
         return sentences(BackupCoverage.ofAccess(
                 BackupCoverage.Need.ofAccess(
                         newest.get().revision(), newest.get().fingerprint()),
                 reports));
-    }
-
-    private static List<String> unknown(String change, String release) {
-        return List.of(UNKNOWN + change + ", because the nodes are older than " + release
-                + "; until they are upgraded, " + BackupCoverage.SAVE_BY_HAND);
     }
 
     private static List<BackupCoverage.Report> reports(List<ServiceInstance> instances) {

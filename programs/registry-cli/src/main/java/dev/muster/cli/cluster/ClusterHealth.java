@@ -123,7 +123,7 @@ public final class ClusterHealth {
                 .toList();
     }
 
-    /** Returns why the node is not ready. Falls back to its role, because nodes of release 0.1.0 do not report a reason. */
+    /** Returns why the node is not ready. Falls back to its role if it reports no reason. */
     private static String reason(NodeStatus status) {
         return status.notReady().isEmpty()
                 ? " (it is " + status.role().name().toLowerCase(Locale.ROOT)

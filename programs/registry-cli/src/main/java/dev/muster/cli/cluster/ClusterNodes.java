@@ -22,7 +22,7 @@ import java.util.OptionalInt;
  * Immutable.
  *
  * @param nodes the endpoints in their order, then the other members by name
- * @param members the members; empty if no node reported them. Nodes of release 0.1.0 do not report them.
+ * @param members the members; empty if no node reported them
  */
 public record ClusterNodes(List<NodeRow> nodes, List<Member> members) {
     /** Queries the endpoints, and then all members that are not among them. */

@@ -3,7 +3,6 @@ package dev.muster.cli.cluster;
 
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
-import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.Bytes;
 import dev.muster.cli.output.MemoryUseView;
 import dev.muster.cli.output.Output;
@@ -52,11 +51,6 @@ public final class QuotaCommand {
                     Rows by) {
         return context.run(client -> {
             MemoryUse use = client.cluster().memoryUse();
-            if (by != Rows.SERVICE && use.kinds().isEmpty()) {
-                throw new CliException(
-                        ExitCode.REFUSED,
-                        "--by: the leader reports only services (expected: release 0.6.0 or newer); upgrade the nodes");
-            }
             Output output = context.output();
             Supplier<?> document = () -> MemoryUseView.document(use);
             switch (by) {
@@ -75,7 +69,7 @@ public final class QuotaCommand {
     @Command(
             name = "set",
             header = "Sets the quota.",
-            description = "A quota below the use removes nothing, and refuses growth. Needs feature level 5.")
+            description = "A quota below the use removes nothing, and refuses growth.")
     int set(
             @Parameters(
                             paramLabel = "SIZE",
@@ -102,7 +96,7 @@ public final class QuotaCommand {
             name = "set-namespace",
             header = "Gives a namespace a quota of its own.",
             description = "It limits the memory of the instances in the namespace, and reserves nothing for them. "
-                    + "A quota below the use removes nothing, and refuses growth. Needs feature level 6.")
+                    + "A quota below the use removes nothing, and refuses growth.")
     int setNamespace(
             @Parameters(paramLabel = "NAMESPACE", description = "The namespace. It need not have instances.")
                     String namespace,

@@ -33,7 +33,8 @@ public final class UpgradeCommand {
                         + "node supports, and when to upgrade it: the leader last. Nodes without a number in ORDER run "
                         + "the newest release already.",
                 "Exits with 0 if the next node can be upgraded now, with 2 if no node is reachable, and otherwise "
-                        + "with 5."
+                        + "with 5. A cluster of several nodes can be upgraded node by node only from the previous release, and "
+                        + "only after 'muster upgrade finish' for that release."
             })
     int plan() {
         return context.withClient(this::show).number();

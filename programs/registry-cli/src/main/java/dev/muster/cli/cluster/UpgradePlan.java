@@ -7,6 +7,7 @@ import dev.muster.cli.output.UpgradeStep;
 import dev.muster.client.NodeAnswer;
 import dev.muster.client.NodeRole;
 import dev.muster.client.NodeStatus;
+import dev.muster.config.system.RollingUpgrade;
 import java.lang.module.ModuleDescriptor.Version;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -62,7 +63,23 @@ final class UpgradePlan {
             problems.add("no majority would be left while a node restarts: " + cluster.serving() + " of " + members
                     + " members serve (expected: at least " + (members / 2 + 2) + ")");
         }
+        // A single node is always restarted at once.
+        if (members != 1) {
+            tooOld(cluster).ifPresent(problems::add);
+        }
         return problems;
+    }
+
+    /** Judges the nodes that answer. Each other node is a problem of its own. */
+    private static Optional<String> tooOld(ClusterNodes cluster) {
+        List<NodeStatus> statuses = cluster.answers().stream()
+                .flatMap(node -> node.answer().stream())
+                .toList();
+        return RollingUpgrade.obstacle(
+                statuses.stream()
+                        .collect(Collectors.toMap(NodeStatus::node, NodeStatus::version, (first, _) -> first)),
+                statuses.stream().mapToInt(NodeStatus::featureLevel).max().orElse(0),
+                "add --at-once to 'hosts.sh restart' or 'pods.sh restart'");
     }
 
     /** Returns one sentence for each condition that the operator should know before the upgrade. */

@@ -62,7 +62,7 @@ final class CredentialFindings {
         return Finding.note(
                 SUBJECT,
                 "the certificates and tokens of " + clients + " were not examined: " + problem,
-                "run this again with valid credentials, when all nodes answer and run release 0.7.0 or newer");
+                "run this again with valid credentials, when all nodes answer");
     }
 
     private static String problem(ExpiringCredentials.Entry entry, Instant now) {

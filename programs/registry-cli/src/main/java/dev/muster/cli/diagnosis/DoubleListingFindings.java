@@ -27,10 +27,7 @@ final class DoubleListingFindings {
 
     private DoubleListingFindings() {}
 
-    /**
-     * Returns the findings for {@code units}, as listed by {@code muster keeper ps}. Finds nothing with a keeper up to release 0.5.0,
-     * which does not report the services of its units.
-     */
+    /** Returns the findings for {@code units}, as listed by {@code muster keeper ps}. */
     static List<Finding> of(MusterClient client, List<UnitStatus> units) {
         Map<LookupQuery, List<Instance>> services = units.stream()
                 .flatMap(unit -> unit.instance().stream())

@@ -20,8 +20,7 @@ final class ProblemFindings {
     private static final String SUBJECT = "problems";
 
     /**
-     * The kinds of problems that are skipped here. The doctor has its own checks for them, which give more detail and also work with
-     * nodes of earlier releases.
+     * The kinds of problems that are skipped here. The doctor has its own checks for them, which give more detail.
      */
     private static final Set<String> EXAMINED = Set.of(
             "node-unreachable",

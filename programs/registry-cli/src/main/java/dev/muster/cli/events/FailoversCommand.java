@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
                 + "from it (SILENCE), the duration of the election (ELECTION), the time until the first "
                 + "write of a client (FIRST WRITE), and the number of leases that were extended to their "
                 + "full TTL (LEASES). A terminal and JSON also show why the previous leader stepped down (REASON). "
-                + "A leader that has crashed, or runs release 0.6.0 or older, gives no reason.")
+                + "A leader that has crashed gives no reason.")
 public final class FailoversCommand implements Callable<Integer> {
     /** The maximum number of events to search for the first write of a term. */
     private static final int MAX_EVENTS = 1_000;

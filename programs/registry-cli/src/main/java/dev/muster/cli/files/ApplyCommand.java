@@ -132,9 +132,6 @@ public final class ApplyCommand implements Callable<Integer> {
             return run.run();
         } catch (MusterException e) {
             context.output().printMessage(progress(run));
-            if (e.reason() == MusterException.Reason.UNSUPPORTED) {
-                context.output().printMessage("files need feature level 3: see 'muster upgrade plan'");
-            }
             throw e;
         }
     }

@@ -8,7 +8,6 @@ import dev.muster.client.InstanceKey;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.LookupResult;
 import dev.muster.client.MusterClient;
-import dev.muster.client.MusterException;
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.system.SystemNames;
 import dev.muster.config.system.UnitNames;
@@ -52,15 +51,8 @@ public final class LostHostRemover {
         InstanceKey keeper = InstanceKey.of(SystemNames.NAMESPACE, SystemNames.KEEPERS, host);
         boolean isLost = client.fleet().losses(SystemNames.NAMESPACE, SystemNames.KEEPERS, "").entries().stream()
                 .anyMatch(loss -> loss.key().equals(keeper));
-        try {
-            if (isLost) {
-                client.fleet().acknowledge(List.of(keeper), keepers.position());
-            }
-        } catch (MusterException e) {
-            // Below feature level 4, a loss cannot be acknowledged, and ends after a day.
-            if (e.reason() != MusterException.Reason.UNSUPPORTED) {
-                throw e;
-            }
+        if (isLost) {
+            client.fleet().acknowledge(List.of(keeper), keepers.position());
         }
         return isLost;
     }

@@ -421,7 +421,7 @@ public final class KeeperCommand {
 
     /**
      * Sends the action and waits until the unit is ready. Waits only if the answer has the sequence number of the process start to
-     * wait for, which keepers up to release 0.2.0 omit.
+     * wait for.
      */
     private int sendAndAwaitReady(Action action, String unit, boolean noWait) {
         return sendInTurn(new Request.Control(action, unit), (copy, answer) -> {

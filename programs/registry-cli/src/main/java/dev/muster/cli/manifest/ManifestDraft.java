@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 
 /**
  * Collects what is known about a program, and prints its manifest. Only the manifest's {@code folder} may depend on where the program
- * is, because {@code hosts.sh deploy} replaces that line. Not thread-safe.
+ * is, because {@code muster deploy} replaces that line. Not thread-safe.
  */
 public final class ManifestDraft {
     static final String HTTP = "http";

@@ -73,13 +73,12 @@ final class SpringBootManifest {
             draft.endpoint(ManifestDraft.GRPC, ManifestDraft.GRPC);
         });
         // Disables the registration by Muster's Spring Boot starter, unless the starter skips it by itself. It does so
-        // from release 0.7.0 on, if the keeper registers the same service.
+        // if the keeper registers the same service.
         boolean isSameService =
                 ownName.filter(draft.service()::equalsIgnoreCase).isPresent()
                         && ownNamespace.isPresent()
                         && (namespace.isEmpty() || namespace.equals(ownNamespace.get()));
-        if (jar.has("muster-spring-boot-starter")
-                && (!isSameService || jar.has("muster-spring-boot-starter", "0\\.[0-6]\\."))) {
+        if (jar.has("muster-spring-boot-starter") && !isSameService) {
             draft.argument("--muster.discovery.register=false");
         }
     }

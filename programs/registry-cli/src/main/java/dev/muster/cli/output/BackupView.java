@@ -11,7 +11,7 @@ public final class BackupView {
     /** Advice on getting a new backup. Commands append it to their reminder that older backups lack the change just made. */
     public static final String NEW_BACKUP =
             "'muster backup run' saves a new backup within a minute, and 'muster status' warns"
-                    + " until then; without it, or with release 0.6.0, run 'muster backup save FILE' now";
+                    + " until then; without it, run 'muster backup save FILE' now";
 
     public static final Columns<BackupSummary> COLUMNS = Columns.<BackupSummary>none()
             .text("CLUSTER", BackupSummary::clusterId)
@@ -51,9 +51,7 @@ public final class BackupView {
         if (!closed.isEmpty()) {
             output.printMessage("closed until 'muster keys resume NAME --from NUMBER': " + String.join(", ", closed));
         }
-        if (backup.closesNewKeyspaces()) {
-            output.printMessage(KeyspaceView.NEW_ONES_CLOSED);
-        }
+        output.printMessage(KeyspaceView.NEW_ONES_CLOSED);
     }
 
     public static JsonObject json(String file, BackupSummary backup) {

@@ -11,7 +11,6 @@ import dev.muster.client.Explanation;
 import dev.muster.client.Explanations;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
-import dev.muster.client.MusterException;
 import java.time.Instant;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -52,7 +51,7 @@ public final class ExplainCommand implements Callable<Integer> {
                 .namespace(namespace)
                 .id(target.id())
                 .consistency(consistency);
-        Explanations explanations = explain(client, query);
+        Explanations explanations = client.explain(query);
         Output output = context.output();
         output.list(
                 ExplanationView.COLUMNS,
@@ -71,17 +70,5 @@ public final class ExplainCommand implements Callable<Integer> {
             MemoryIncidents.last(client, query, Instant.now()).ifPresent(output::printMessage);
         }
         return ExitCode.OK;
-    }
-
-    private Explanations explain(MusterClient client, LookupQuery query) {
-        try {
-            return client.explain(query);
-        } catch (MusterException e) {
-            if (e.reason() != MusterException.Reason.UNSUPPORTED) {
-                throw e;
-            }
-            context.output().printMessage("the node runs an older release, so the explanations have fewer details");
-            return ReducedExplanation.of(client, query);
-        }
     }
 }

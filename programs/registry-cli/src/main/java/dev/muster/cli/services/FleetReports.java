@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.services;
 
-import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
-import dev.muster.cli.context.ExitCode;
 import dev.muster.client.Consistency;
 import dev.muster.client.FleetAdmin;
 import dev.muster.client.FleetAdmin.Report;
@@ -23,23 +21,9 @@ final class FleetReports {
 
     /** Fetches a report from the registry, and returns it with only the entries that match the predicate. */
     static <T> Report<T> read(Context context, Function<FleetAdmin, Report<T>> call, Predicate<T> isWanted) {
-        Report<T> all = context.callWithClient(client -> ask(client, call));
+        Report<T> all = context.callWithClient(client -> call.apply(client.fleet()));
         return new Report<>(
                 all.position(), all.entries().stream().filter(isWanted).toList(), all.gap());
-    }
-
-    private static <T> T ask(MusterClient client, Function<FleetAdmin, T> call) {
-        try {
-            return call.apply(client.fleet());
-        } catch (MusterException e) {
-            if (e.reason() != MusterException.Reason.UNSUPPORTED) {
-                throw e;
-            }
-            throw new CliException(
-                    ExitCode.REFUSED,
-                    "the node runs an older release, which does not list losses and hosts; upgrade it, or use 'muster explain SERVICE'",
-                    e);
-        }
     }
 
     /**
@@ -56,10 +40,7 @@ final class FleetReports {
                                         + " lost within a day; add --health to see where, also in services that have none left");
             }
         } catch (MusterException e) {
-            if (e.reason() != MusterException.Reason.UNSUPPORTED) {
-                context.output()
-                        .printMessage("warning: it is not known whether instances were lost: " + e.getMessage());
-            }
+            context.output().printMessage("warning: it is not known whether instances were lost: " + e.getMessage());
         }
     }
 }

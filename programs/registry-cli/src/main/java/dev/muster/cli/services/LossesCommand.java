@@ -48,7 +48,7 @@ public final class LossesCommand {
             description = "Acknowledges what 'muster losses ls' shows for the same service and host. "
                     + "Leaves those of services for which you lack the permission register. "
                     + "Exits with 4 if it left some, or if a named service or host has no loss, acknowledged or not. "
-                    + "After a failure some may be acknowledged; run it again for the others. Needs feature level 4.")
+                    + "After a failure some may be acknowledged; run it again for the others.")
     int acknowledge(
             @Parameters(paramLabel = "SERVICE[/ID]", arity = "0..1", description = TARGET_HELP) @Nullable Target target,
             @Option(names = "--host", paramLabel = "HOST", defaultValue = "", description = HOST_HELP) String host,

@@ -42,8 +42,8 @@ public final class MaintenanceCommand {
             description =
                     "Asks first if a service would have no instance left; without a terminal it then exits with 4. "
                             + "Repeating it replaces the reason and the end; with --keep or --wait, another reason is a conflict. "
-                            + "Needs feature level 5, and the permission operate for a host, "
-                            + "or register on the service. --keep, --wait and several names need level 6.")
+                            + "Needs the permission operate for a host, "
+                            + "or register on the service.")
     int start(@Mixin ScopeOptions scope, @Mixin MaintenanceStart.Options options) {
         MaintenanceRequest request = options.toRequest(scope.toScopes(context));
         return run(client -> new MaintenanceStart(context, client, options).run(request));

@@ -204,7 +204,7 @@ final class MaintenanceStart {
                 confirm();
             }
             try {
-                return start(plain.keep(1).mayEmpty(seen.emptied()).confirmed(empties), plain);
+                return client.maintenance().start(plain.keep(1).mayEmpty(seen.emptied()).confirmed(empties));
             } catch (MusterException e) {
                 if (e.reason() != Reason.CONFLICT) {
                     throw e;
@@ -213,22 +213,7 @@ final class MaintenanceStart {
             }
         }
         confirm();
-        return start(plain.confirmed(true), plain);
-    }
-
-    /**
-     * Starts the maintenance. Below feature level 6, falls back to the unconditional request {@code plain}, so the preview is the only
-     * guard.
-     */
-    private Maintenance start(MaintenanceRequest request, MaintenanceRequest plain) {
-        try {
-            return client.maintenance().start(request);
-        } catch (MusterException e) {
-            if (e.reason() != Reason.UNSUPPORTED) {
-                throw e;
-            }
-            return client.maintenance().start(plain);
-        }
+        return client.maintenance().start(plain.confirmed(true));
     }
 
     private void confirm() {

@@ -29,9 +29,8 @@ final class OperatorUpdate {
 
     /**
      * Executes an update. If the update has metadata or names an incarnation, this reads the instance first, and writes only if its
-     * revision is unchanged. With metadata, that preserves the reserved entries, which the registry replaces too below feature level
-     * 5. With an incarnation, it prevents the registry, from feature level 5 on, from taking the update for one by the instance's own
-     * process.
+     * revision is unchanged. With metadata, that validates the result against the instance's check. With an incarnation, it prevents the
+     * registry from taking the update for one by the instance's own process.
      */
     static WriteResult write(MusterClient client, Change.Update given, Consumer<String> warnings) {
         if (given.update().metadata().isEmpty() && given.incarnation() == 0) {
@@ -55,16 +54,7 @@ final class OperatorUpdate {
         InstanceUpdate update = change.update();
         boolean isAmbiguous = update.status().equals(Optional.of(InstanceStatus.DRAINING))
                 && (update.metadata().isPresent() || change.incarnation() != 0);
-        try {
-            return client.writeDirect(isAmbiguous ? with(change, update.drain(), 0) : change);
-        } catch (MusterException e) {
-            if (e.reason() != Reason.UNSUPPORTED || !isAmbiguous) {
-                throw e;
-            }
-            // Below feature level 5 there is no explicit drain, and none is needed: the status DRAINING is unambiguous
-            // there.
-            return client.writeDirect(change);
-        }
+        return client.writeDirect(isAmbiguous ? with(change, update.drain(), 0) : change);
     }
 
     private static Change.Update guarded(MusterClient client, Change.Update given, Consumer<String> warnings) {
@@ -78,10 +68,9 @@ final class OperatorUpdate {
             }
             // The caller may not read the instance. Sends the update without an expected revision, because the
             // permission to register is sufficient for an update.
-            if (given.update().metadata().isPresent()) {
-                warnings.accept(
-                        "warning: without the permission read, a check and other muster.* entries are kept only from feature"
-                                + " level 5 on, and without --if-revision");
+            if (given.update().metadata().isPresent() && given.expectedModifyRevision() != 0) {
+                warnings.accept("warning: without the permission read, a check and other muster.* entries are kept only"
+                        + " without --if-revision");
             }
             return given;
         }

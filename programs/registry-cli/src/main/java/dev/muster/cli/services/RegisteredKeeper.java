@@ -10,7 +10,6 @@ import dev.muster.client.ServiceInstance;
 import dev.muster.config.system.SystemNames;
 import dev.muster.sync.reconcile.CatalogReader;
 import java.net.InetAddress;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -32,7 +31,6 @@ import java.util.stream.Stream;
  *
  * @param ids the names of the selected keepers; several if the host's names select more than one
  * @param addresses the addresses of units that these keepers report
- * @param reportsAddresses false for a keeper up to release 0.6.0
  * @param shared for each address at which a keeper of another host has units, the name of that keeper
  * @param units the registered units
  * @param isComplete false if the registry has too many services to search them for units
@@ -40,7 +38,6 @@ import java.util.stream.Stream;
 record RegisteredKeeper(
         List<String> ids,
         Set<String> addresses,
-        boolean reportsAddresses,
         Map<String, String> shared,
         List<ServiceInstance> units,
         boolean isComplete) {
@@ -60,35 +57,24 @@ record RegisteredKeeper(
         }
         Set<Long> leases = own.stream().map(each -> each.listing().lease()).collect(Collectors.toSet());
         Map<String, String> shared = new HashMap<>();
-        Map<Long, String> olderKeepers = new HashMap<>();
         for (ServiceInstance other : all) {
             if (!own.contains(other)) {
                 reported(other).forEach(address -> shared.putIfAbsent(address, other.id()));
-                if (!reports(other)) {
-                    olderKeepers.put(other.listing().lease(), other.id());
-                }
             }
         }
         boolean isComplete = client.services("", Consistency.LINEARIZABLE)
                         .limit(maxServices + 1L)
                         .count()
                 <= maxServices;
-        List<ServiceInstance> units = new ArrayList<>();
         Stream<ServiceInstance> listed = isComplete ? new CatalogReader(client).instances("") : Stream.of();
-        listed.filter(each -> each.listing().lease() != 0).forEachOrdered(each -> {
-            String older = olderKeepers.get(each.listing().lease());
-            if (leases.contains(each.listing().lease())) {
-                units.add(each);
-            } else if (older != null) {
-                hosts(each).forEach(address -> shared.putIfAbsent(address, older));
-            }
-        });
+        List<ServiceInstance> units = listed.filter(each ->
+                        each.listing().lease() != 0 && leases.contains(each.listing().lease()))
+                .toList();
         return Optional.of(new RegisteredKeeper(
                 own.stream()
                         .map(each -> RunningMaintenance.comparable(each.id()))
                         .toList(),
                 own.stream().flatMap(each -> reported(each).stream()).collect(Collectors.toCollection(TreeSet::new)),
-                own.stream().allMatch(RegisteredKeeper::reports),
                 shared,
                 units,
                 isComplete));
@@ -103,10 +89,6 @@ record RegisteredKeeper(
                 .filter(each -> !Collections.disjoint(reported(each), distinctive))
                 .toList();
         return named.isEmpty() && reporting.size() == 1 ? reporting : named;
-    }
-
-    private static boolean reports(ServiceInstance keeper) {
-        return keeper.metadata().containsKey(SystemNames.KEEPER_ADDRESSES);
     }
 
     private static List<String> reported(ServiceInstance keeper) {

@@ -79,8 +79,7 @@ record ServiceRemoval(Context context, MusterClient client) {
                                 + " stop the leak first ('muster quota get --by namespace')");
             }
         } catch (MusterException e) {
-            if (e.reason() != MusterException.Reason.PERMISSION_DENIED
-                    && e.reason() != MusterException.Reason.UNSUPPORTED) {
+            if (e.reason() != MusterException.Reason.PERMISSION_DENIED) {
                 context.output()
                         .printMessage("warning: it is not known whether the memory quota is full: " + e.detail());
             }

@@ -245,7 +245,7 @@ public final class ServicesCommand {
         int exitCode = write(new Change.Deregister(key, incarnation), "deregistered");
         if (full(key).equals(InstanceKey.of("locks", key.service(), "holder"))) {
             context.output()
-                    .printMessage("note: from feature level 4 on, the lock " + key.service()
+                    .printMessage("note: the lock " + key.service()
                             + " is granted again only when its holder has stopped or its time is over; if you know that the holder has"
                             + " stopped, 'muster locks revoke " + key.service() + " --now' skips the wait");
         }
@@ -268,7 +268,7 @@ public final class ServicesCommand {
             name = "update",
             header = "Changes the status, the weight or the metadata of an instance.",
             description =
-                    "Values that are not given stay unchanged. From feature level 5 on, a drain, a weight and metadata stay when "
+                    "Values that are not given stay unchanged. A drain, a weight and metadata stay when "
                             + "the same process registers again; another --status ends the drain.")
     int update(
             @Parameters(paramLabel = "SERVICE/ID", description = "The service and the id of the instance.")

@@ -136,10 +136,7 @@ final class UnitCoverage {
             return Optional.of("keeper " + keeper.shared().get(address) + " uses it, too");
         }
         if (!keeper.addresses().contains(address)) {
-            return Optional.of(
-                    keeper.reportsAddresses()
-                            ? "the keeper reports no unit with a process there"
-                            : "a keeper up to release 0.6.0 does not report whether the unit has a process");
+            return Optional.of("the keeper reports no unit with a process there");
         }
         // An address in the maintenance of another host would link the two: ending either maintenance would end both.
         return running.getOrDefault(address, List.of()).stream()

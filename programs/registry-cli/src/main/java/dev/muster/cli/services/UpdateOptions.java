@@ -31,7 +31,7 @@ final class UpdateOptions {
             names = "--remove-metadata",
             paramLabel = "KEY",
             description =
-                    "Removes this entry, also one of muster.*: muster.check removes the check. Can be repeated. Needs feature level 5.")
+                    "Removes this entry, also one of muster.*: muster.check removes the check. Can be repeated.")
     private String[] removed = {};
 
     /**

@@ -4,7 +4,6 @@ package dev.muster.cli.setup;
 import dev.muster.client.AccessAdmin;
 import dev.muster.client.AccessList;
 import dev.muster.client.AccessRule;
-import dev.muster.client.MusterException;
 import dev.muster.client.Permission;
 import dev.muster.client.Principal;
 import java.util.ArrayList;
@@ -20,15 +19,7 @@ final class AccessFacts {
     private AccessFacts() {}
 
     static List<String> read(AccessAdmin access) {
-        try {
-            return of(access.list());
-        } catch (MusterException e) {
-            if (e.reason() != MusterException.Reason.UNSUPPORTED) {
-                throw e;
-            }
-            // Feature level 1 has no principals.
-            return of(new AccessList(true, List.of(), List.of()));
-        }
+        return of(access.list());
     }
 
     private static List<String> of(AccessList list) {

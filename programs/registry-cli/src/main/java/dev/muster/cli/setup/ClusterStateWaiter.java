@@ -134,7 +134,7 @@ final class ClusterStateWaiter {
         return problems.stream();
     }
 
-    /** Reports nodes whose members differ from the expected ones. Skips nodes of release 0.1.0, which do not report members. */
+    /** Reports nodes whose members differ from the expected ones. Skips nodes that report no members. */
     private Stream<String> memberProblems(List<NodeAnswer<NodeStatus>> answers) {
         return answers.stream()
                 .flatMap(answer -> answer.answer().stream())

@@ -62,9 +62,8 @@ final class RemovedHostKeeperCleanup {
                     .distinct()
                     .toList();
         } catch (MusterException e) {
-            // Nodes up to release 0.7.0 know no units, and so report no lost host. A name for ssh can be too long for a
-            // host name.
-            if (e.reason() == MusterException.Reason.UNSUPPORTED || e.reason() == MusterException.Reason.INVALID) {
+            // A name for ssh can be too long for a host name.
+            if (e.reason() == MusterException.Reason.INVALID) {
                 return List.of();
             }
             throw e;

@@ -17,8 +17,6 @@ final class StaleBackupWarningsTest {
     /** The events begin at revision 50, and show no change. */
     private static final List<BackupNeed> BUSY = List.of(need(false, true, 0));
 
-    private static final BackupNeeds OLD_NODE = new BackupNeeds(CHANGED.get(0), Optional.empty());
-
     @Test
     void eachFolderThatLacksTheChangeIsNamedOnce() {
         List<ServiceInstance> folders = List.of(
@@ -78,16 +76,8 @@ final class StaleBackupWarningsTest {
     }
 
     @Test
-    void oldNodesLeaveTheAnswerUnknown() {
-        assertThat(StaleBackupWarnings.of(List.of(), List.of(regular("a", "alpha", 50, "f"))))
-                .singleElement()
-                .asString()
-                .contains("unknown", "older than 0.7.0");
-    }
-
-    @Test
-    void accessIsJudgedByItsFingerprintAtTheNewestNodeThatTellsIt() {
-        List<BackupNeeds> nodes = List.of(access(60, 0xa), OLD_NODE, access(80, 0xb));
+    void accessIsJudgedByItsFingerprintAtTheNewestNode() {
+        List<BackupNeeds> nodes = List.of(access(60, 0xa), access(80, 0xb));
         List<ServiceInstance> folders = List.of(
                 regular("a", "alpha", 70, "f").metadata("access", "a"),
                 regular("b", "beta", 75, "f").metadata("access", "b"),
@@ -104,17 +94,13 @@ final class StaleBackupWarningsTest {
     }
 
     @Test
-    void nodesAndProgramsThatIgnoreAccessAreNamed() {
+    void programThatIgnoresAccessIsNamed() {
         ServiceInstance oldProgram = regular("a", "alpha", 50, "f");
 
         assertThat(StaleBackupWarnings.ofAccess(List.of(access(80, 0xb)), List.of(oldProgram)))
                 .singleElement()
                 .asString()
-                .contains("may lack", "'muster backup run' is older than 0.8.0");
-        assertThat(StaleBackupWarnings.ofAccess(List.of(OLD_NODE), List.of(oldProgram.metadata("access", "a"))))
-                .singleElement()
-                .asString()
-                .contains("unknown", "nodes are older than 0.8.0");
+                .contains("may lack", "'muster backup run' is too old");
     }
 
     private static BackupNeeds access(long revision, long fingerprint) {

@@ -31,9 +31,9 @@ final class StatusCommandTest {
         Run run = shell.run("status");
         assertThat(run.data()).isEqualTo("""
                 NODE  ADDRESS         ROLE      TERM  LEADER  READY  REVISION  APPLIED  COMMIT  SNAPSHOT  INSTANCES  LEASES  SESSIONS  HELD  UPTIME  VERSION  LEVEL  SUPPORTS
-                a     127.0.0.1:7440  leader       3  a       yes         812     1001    1002       900          5       4         3     0    2h3m  0.1.0        1         1
-                b     127.0.0.1:7450  follower     3  a       yes         812     1001    1002       900          5       4         3     0    2h3m  0.1.0        1         1
-                c     127.0.0.1:7460  follower     3  a       yes         812     1001    1002       900          5       4         3     0    2h3m  0.1.0        1         1
+                a     127.0.0.1:7440  leader       3  a       yes         812     1001    1002       900          5       4         3     0    2h3m  0.8.0        6         6
+                b     127.0.0.1:7450  follower     3  a       yes         812     1001    1002       900          5       4         3     0    2h3m  0.8.0        6         6
+                c     127.0.0.1:7460  follower     3  a       yes         812     1001    1002       900          5       4         3     0    2h3m  0.8.0        6         6
                 """);
         assertThat(run.messages()).isEmpty();
         assertThat(run.exitCode()).isZero();
@@ -45,7 +45,7 @@ final class StatusCommandTest {
         shell.muster.cluster.status.add(FakeCluster.leader("a", 7440));
         shell.muster.cluster.status.add(FakeCluster.down(7450));
         assertThat(shell.run("status", "-w", "simple").data()).isEqualTo("""
-                        a|127.0.0.1:7440|leader|3|a|yes|812|1001|1002|900|5|4|3|0|7384000|0.1.0||1|1
+                        a|127.0.0.1:7440|leader|3|a|yes|812|1001|1002|900|5|4|3|0|7384000|0.8.0||6|6
                         |127.0.0.1:7450|unreachable||||||||||||||connection refused||
                         """.replace('|', '\t'));
     }
@@ -89,9 +89,9 @@ final class StatusCommandTest {
                       "watches": 1,
                       "heldLeases": 0,
                       "uptimeMillis": 7384000,
-                      "version": "0.1.0",
-                      "featureLevel": 1,
-                      "supportedFeatureLevel": 1,
+                      "version": "0.8.0",
+                      "featureLevel": 6,
+                      "supportedFeatureLevel": 6,
                       "notReady": "",
                       "unreachablePorts": [],
                       "warnings": []

@@ -4,8 +4,8 @@ package dev.muster.cli.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.cli.FakeCluster;
-import dev.muster.cli.Shell;
 import dev.muster.cli.Shell.Run;
+import dev.muster.cli.Shell;
 import dev.muster.cli.output.BackupLag;
 import dev.muster.cli.output.RegularBackup;
 import dev.muster.client.NodeAnswer;
@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class UpgradePlanTest {
     private final Shell shell = new Shell();
@@ -32,12 +34,12 @@ final class UpgradePlanTest {
         Run run = shell.run("upgrade", "plan");
         assertThat(run.data()).isEqualTo("""
                 ORDER  NODE  ADDRESS         ROLE      VERSION  LEVEL  SUPPORTS
-                    1  b     127.0.0.1:7450  follower  0.1.0        1         1
-                    2  c     127.0.0.1:7460  follower  0.1.0        1         1
-                    3  a     127.0.0.1:7440  leader    0.1.0        1         1
+                    1  b     127.0.0.1:7450  follower  0.8.0        6         6
+                    2  c     127.0.0.1:7460  follower  0.8.0        6         6
+                    3  a     127.0.0.1:7440  leader    0.8.0        6         6
                 """);
         assertThat(run.messages()).isEqualTo("""
-                feature level 1 is active, the highest that these nodes support
+                feature level 6 is active, the highest that these nodes support
                 warning: no recent backup is known: save one with 'muster backup save before.backup'
                 """);
         assertThat(run.exitCode()).isZero();
@@ -45,24 +47,38 @@ final class UpgradePlanTest {
 
     @Test
     void upgradedNodesAreDoneAndTheOthersDelayTheEnd() {
-        nodes.set(1, FakeCluster.upgraded(nodes.get(1), "0.10.0", 3));
-        nodes.set(2, FakeCluster.upgraded(nodes.get(2), "0.9.0", 3));
+        nodes.set(1, FakeCluster.upgraded(nodes.get(1), "0.10.0", 7));
+        nodes.set(2, FakeCluster.upgraded(nodes.get(2), "0.9.0", 7));
         Run run = shell.run("upgrade", "plan", "-w", "simple");
         assertThat(run.data()).isEqualTo("""
-                \tb\t127.0.0.1:7450\tfollower\t0.10.0\t1\t3
-                1\tc\t127.0.0.1:7460\tfollower\t0.9.0\t1\t3
-                2\ta\t127.0.0.1:7440\tleader\t0.1.0\t1\t1
+                \tb\t127.0.0.1:7450\tfollower\t0.10.0\t6\t7
+                1\tc\t127.0.0.1:7460\tfollower\t0.9.0\t6\t7
+                2\ta\t127.0.0.1:7440\tleader\t0.8.0\t6\t6
                 """);
         assertThat(run.messages())
                 .startsWith("'muster upgrade finish' waits for the upgrade of a to a release that supports feature"
-                        + " level 3\n");
+                        + " level 7\n");
         assertThat(run.exitCode()).isZero();
 
-        nodes.replaceAll(node -> FakeCluster.upgraded(node, "0.10.0", 3));
+        nodes.replaceAll(node -> FakeCluster.upgraded(node, "0.10.0", 7));
         assertThat(shell.run("upgrade", "plan").messages())
-                .startsWith("all nodes support feature level 3, level 1 is active");
+                .startsWith("all nodes support feature level 7, level 6 is active");
         assertThat(shell.run("upgrade", "plan", "-w", "json").data())
                 .contains("\"possible\": true", "\"finishPossible\": true", "\"order\": 3");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.7.0, 6, b runs 0.7.0", "unknown, 6, b runs an unknown release", "0.8.0, 5, feature level 5 is active"})
+    void olderClusterIsNotUpgradedNodeByNode(String version, int level, String cause) {
+        nodes.replaceAll(node -> FakeCluster.running(node, "0.8.0", level, 6));
+        nodes.set(1, FakeCluster.running(nodes.get(1), version, level, 6));
+
+        Run run = shell.run("upgrade", "plan");
+
+        assertThat(run.messages())
+                .contains("do not upgrade now: a rolling upgrade is not possible, because " + cause)
+                .contains("upgrade to 0.8.0 first and run 'muster upgrade finish'", "--at-once");
+        assertThat(run.exitCode()).isEqualTo(5);
     }
 
     @Test

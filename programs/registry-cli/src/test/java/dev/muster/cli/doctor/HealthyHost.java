@@ -135,7 +135,12 @@ final class HealthyHost {
                                 0,
                                 Duration.ZERO,
                                 version,
-                                3)));
+                                6,
+                                6,
+                                "",
+                                List.of(),
+                                List.of(),
+                                List.of())));
     }
 
     static NodeRow silent(String node, String host) {

@@ -121,7 +121,7 @@ final class InitCommandTest {
         String off = "--muster.discovery.register=false";
         Map<String, String> named = Map.of(PROPERTIES, "spring.application.name=cart");
 
-        assertThat(init(springJar(WEB + " muster-spring-boot-starter-0.7.0", named)
+        assertThat(init(springJar(WEB + " muster-spring-boot-starter-0.8.0", named)
                         .toString()))
                 .doesNotContain(off);
         assertThat(shell.run("keeper", "init", "--name", "other", jar().toString())
@@ -130,10 +130,7 @@ final class InitCommandTest {
         assertThat(shell.run("keeper", "init", "--namespace", "shop", jar().toString())
                         .data())
                 .contains(off, "namespace: shop");
-        assertThat(init(springJar(WEB + " muster-spring-boot-starter-0.6.0", named)
-                        .toString()))
-                .contains(off);
-        assertThat(init(springJar(WEB + " muster-spring-boot-starter-0.7.0", Map.of())
+        assertThat(init(springJar(WEB + " muster-spring-boot-starter-0.8.0", Map.of())
                         .toString()))
                 .contains(off);
     }

@@ -11,14 +11,10 @@ import dev.muster.client.Explanation;
 import dev.muster.client.Explanation.Reason;
 import dev.muster.client.Explanations;
 import dev.muster.client.InstanceKey;
-import dev.muster.client.InstanceStatus;
-import dev.muster.client.Listing;
 import dev.muster.client.LookupQuery;
-import dev.muster.client.LookupResult;
 import dev.muster.client.MusterException;
 import dev.muster.client.Position;
 import dev.muster.client.RegistryEvent;
-import dev.muster.client.ServiceInstance;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -129,38 +125,6 @@ final class ExplainCommandTest {
 
         assertThat(shell.run("explain", "orders").messages())
                 .isEqualTo("no instance of default/orders occurs in the retained events\n");
-    }
-
-    @Test
-    void olderNodeIsAskedForItsListAndItsEvents() {
-        events.add(EventType.INSTANCE_EXPIRED, "a", null, 7, "lease 7 was not renewed");
-        events.add(EventType.INSTANCE_DEREGISTERED, "b", null, 7, "deregistered");
-        events.add(EventType.INSTANCE_DEREGISTERED, "c", null, 7, "deregistered");
-        events.add(EventType.INSTANCE_FENCED, "d", null, 7, "another process took its place");
-        shell.muster.lookup = new LookupResult(
-                POSITION,
-                Duration.ZERO,
-                List.of(instance("c", InstanceStatus.UP), instance("e", InstanceStatus.DRAINING)),
-                true,
-                0,
-                0);
-
-        Shell.Run result = shell.run("explain", "orders", "-w", "simple");
-        assertThat(result.data().lines())
-                .containsExactly(
-                        "a\tno\texpired\t1970-01-01T00:00:01Z\t1\tit was removed: lease 7 was not renewed, by n1",
-                        "b\tno\tderegistered\t1970-01-01T00:00:02Z\t2\tit was removed: deregistered, by n1",
-                        "c\tyes\tserving\t\t\tit is registered, and its status is up",
-                        "d\tno\tfenced\t1970-01-01T00:00:04Z\t4\tit was removed: another process took its place, by n1",
-                        "e\tno\tdraining\t\t\tit is registered, and its status is draining");
-        assertThat(result.messages()).contains("the node runs an older release");
-    }
-
-    private static ServiceInstance instance(String id, InstanceStatus status) {
-        return ServiceInstance.of("orders", id)
-                .endpoint("grpc", "h", 80)
-                .status(status)
-                .listing(new Listing(7, 1, 1, 1, Instant.EPOCH));
     }
 
     private void addIncident(String kind, Duration age) {

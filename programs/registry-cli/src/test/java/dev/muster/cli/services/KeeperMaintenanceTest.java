@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -80,21 +79,12 @@ final class KeeperMaintenanceTest {
     void addressOfTwoKeepersIsNotCovered() {
         new Keeper("web-1", "10.0.0.1,10.0.0.2").unit("a", "10.0.0.1").unit("b", "10.0.0.2");
         new Keeper("web-2", "10.0.0.1");
-        new Keeper("old", null).unit("c", "10.0.0.2");
+        new Keeper("web-3", "10.0.0.2").unit("c", "10.0.0.2");
 
         assertThat(run(COVER + "web-1").messages())
-                .contains("10.0.0.1, because keeper web-2 uses it", "10.0.0.2, because keeper old uses it");
-        assertThat(run(COVER + "old").messages()).contains("unit default/shop/c of keeper old stays in service");
+                .contains("10.0.0.1, because keeper web-2 uses it", "10.0.0.2, because keeper web-3 uses it");
+        assertThat(run(COVER + "web-3").messages()).contains("unit default/shop/c of keeper web-3 stays in service");
         assertThat(serving()).hasSize(3);
-    }
-
-    @Test
-    void unitsOfAnOlderKeeperAreOnlyNamed() {
-        new Keeper("old", null).unit("a", "10.0.0.5");
-
-        assertThat(run(COVER + "old").messages()).contains("release 0.6.0", "--instance shop/a");
-        assertThat(serving()).hasSize(1);
-        assertThat(run(COVER + "old --host 10.0.0.5").messages()).doesNotContain("shop/a");
     }
 
     @Test
@@ -183,12 +173,11 @@ final class KeeperMaintenanceTest {
     private final class Keeper {
         final MusterClient session = MusterClient.connect(registry.server.endpoint());
 
-        /** {@code addresses} is null for a keeper of release 0.6.0. */
-        Keeper(String name, @Nullable String addresses) {
+        Keeper(String name, String addresses) {
             sessions.add(session);
             ServiceInstance own =
                     ServiceInstance.of("keeper", name).namespace("muster").endpoint("control", name, 1);
-            var _ = session.register(addresses == null ? own : own.metadata("addresses", addresses));
+            var _ = session.register(own.metadata("addresses", addresses));
         }
 
         Keeper unit(String id, String host) {

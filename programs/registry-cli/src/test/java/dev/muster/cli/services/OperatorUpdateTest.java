@@ -19,7 +19,6 @@ import dev.muster.client.ServiceInstance;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,7 +35,7 @@ final class OperatorUpdateTest {
     private final TestRegistry registry = TestRegistry.shared();
 
     private final Shell shell = registry.shell();
-    private final Shell older = new Shell();
+    private final Shell faked = new Shell();
 
     @ParameterizedTest
     @ValueSource(
@@ -65,25 +64,13 @@ final class OperatorUpdateTest {
     @Test
     void incarnationIsSentWithARevision() {
         ServiceInstance listed = INSTANCE.listing(new Listing(9, 17, 800, 801, Instant.EPOCH));
-        older.muster.lookup = new LookupResult(FakeCluster.POSITION, Duration.ZERO, List.of(listed), true, 0, 0);
-        older.run("services", "update", "orders/o1", "--weight=5", "--incarnation=17");
+        faked.muster.lookup = new LookupResult(FakeCluster.POSITION, Duration.ZERO, List.of(listed), true, 0, 0);
+        faked.run("services", "update", "orders/o1", "--weight=5", "--incarnation=17");
 
-        assertThat(older.muster.asked)
+        assertThat(faked.muster.asked)
                 .last()
                 .isEqualTo(
                         new Change.Update(INSTANCE.key(), InstanceUpdate.none().weight(5), 17, 801));
-    }
-
-    @Test
-    void olderClusterGetsAPlainDrain() {
-        assertThat(older.run("services", "update", "orders/o1", "--status=draining", "--metadata=a=b")
-                        .exitCode())
-                .isZero();
-        assertThat(older.muster.asked)
-                .last()
-                .isEqualTo(Change.update(
-                        INSTANCE.key(),
-                        InstanceUpdate.none().status(InstanceStatus.DRAINING).metadata(Map.of("a", "b"))));
     }
 
     @Test

@@ -71,19 +71,16 @@ final class ServicesReadTest {
     }
 
     @Test
-    void olderNodeIsNamedAsTheReasonForMissingHealth() {
-        Run run = shell.run("services", "ls", "--health");
-        assertThat(run.exitCode()).isEqualTo(ExitCode.REFUSED.number());
-        assertThat(run.messages()).contains("the node runs an older release");
-    }
-
-    @Test
     void noServicesIsNoDataAndAWordBeside() {
-        Run run = shell.run("services", "ls");
-        assertThat(run.data()).isEmpty();
-        assertThat(run.messages()).isEqualTo("there are no services\n");
-        assertThat(run.exitCode()).isZero();
-        assertThat(shell.run("services", "ls", "-w", "json").data()).isEqualTo("{\n  \"services\": []\n}\n");
+        try (TestRegistry registry = TestRegistry.own()) {
+            Shell real = registry.shell();
+            Run run = real.run("services", "ls");
+
+            assertThat(run.data()).isEmpty();
+            assertThat(run.messages()).isEqualTo("there are no services\n");
+            assertThat(run.exitCode()).isZero();
+            assertThat(real.run("services", "ls", "-w", "json").data()).isEqualTo("{\n  \"services\": []\n}\n");
+        }
     }
 
     @Test

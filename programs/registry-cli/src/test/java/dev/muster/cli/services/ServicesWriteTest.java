@@ -161,7 +161,7 @@ final class ServicesWriteTest {
     }
 
     @Test
-    void callerThatMayNotReadReplacesAllMetadataWithAWarning() {
+    void callerThatMayNotReadIsWarnedOnlyWithARevision() {
         try (TestRegistry own = TestRegistry.own()) {
             Shell caller = own.shell();
             caller.run("services", "register", "db/a", "--endpoint=tcp://h:1");
@@ -177,7 +177,10 @@ final class ServicesWriteTest {
             Run run = caller.run("services", "update", "db/a", "--metadata", "a=b");
 
             assertThat(run.exitCode()).isZero();
-            assertThat(run.messages()).contains("without the permission read");
+            assertThat(run.messages()).isEmpty();
+            assertThat(caller.run("services", "update", "db/a", "--metadata", "a=c", "--if-revision", "1")
+                            .messages())
+                    .contains("without the permission read");
         }
     }
 
