@@ -15,7 +15,8 @@ Usage: pods.sh COMMAND [OPTION...]
 Operates a cluster of the chart or the manifests. No command deletes a volume.
 
   restart [--all]      Replaces the pods with a former image or former settings, or all pods, one at a time. Stops no
-                       node while another one is down.
+                       node while another one is down. Refuses a cluster before 0.8.0, or below feature level 6.
+  restart --at-once    Replaces all pods at the same time. The cluster does not serve until they run again.
   save FILE            Saves a backup on this machine through a forwarded port, and verifies it.
   restore FILE [--yes] Verifies the backup, stops all nodes, and starts a new cluster from it. The former data stay on
                        each volume, in before-restore. Needs --yes if a pod is ready.
@@ -35,6 +36,8 @@ END
 }
 
 readonly invalid=3 refused=4 not_healthy=5 data=/var/lib/muster
+# As in the class RollingUpgrade.
+readonly previous_release=0.8.0 lowest_level=6
 readonly lost_host='docs/operating/kubernetes-backup.md#a-host-is-lost'
 launcher=$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")")/muster
 name=muster patience=300 flag='' kubectl=(kubectl) words=()
@@ -207,11 +210,27 @@ is_observed() {
 }
 
 restart() {
-  local budget wanted revision pod
+  local budget
   require_no_hold
   budget=$(field "poddisruptionbudget/$name" .spec.maxUnavailable)
   [[ $budget == 1 ]] || fail $refused "there is no PodDisruptionBudget $name with maxUnavailable 1; apply it again"
   await "the controller of the StatefulSet" is_observed
+  sort_pods
+  if [[ $flag == --at-once ]]; then
+    require_hosts "${pods[@]}"
+    say "replacing ${pods[*]} at once"
+    replace_together "${pods[@]}"
+  else
+    replace_in_turn
+  fi
+  await "all pods to be ready" all_are_ready
+  say "all ${#pods[@]} pods are ready and up to date"
+}
+
+replace_in_turn() {
+  local wanted revision pod
+  # Otherwise there is no service that a rolling upgrade could keep.
+  if [[ -n $ready ]] && ((${#pods[@]} > 1)); then require_compatible_nodes; fi
   wanted=$(field "statefulset/$name" .status.updateRevision)
   replace_refusing_pods
   sort_pods
@@ -220,8 +239,36 @@ restart() {
     revision=$(field "pod/$pod" .metadata.labels.controller-revision-hash)
     if [[ $revision != "$wanted" || $flag == --all ]]; then replace "$pod"; fi
   done
-  await "all pods to be ready" all_are_ready
-  say "all ${#pods[@]} pods are ready and up to date"
+}
+
+# Prints "NODE VERSION LEVEL" for each node that answers, as the first ready pod with any answer sees them.
+node_versions() {
+  local pod
+  for pod in $ready; do
+    # The command also prints the nodes of a cluster that is not healthy.
+    { in_node "$pod" muster status --write-out simple 2>/dev/null || true; } |
+      awk -F '\t' '$16 != "" { print $1, $16, $18 + 0; found = 1 } END { exit !found }' && return
+  done
+  return 0
+}
+
+# The program in the pods may be too old to know this rule. An unknown version or level counts as too old.
+require_compatible_nodes() {
+  local node version level highest=0 cause=''
+  while read -r node version level; do
+    if [[ $version != [0-9]* ]] || ! printf '%s\n' $previous_release "$version" | sort -C -t . -k 1,1n -k 2,2n -s; then
+      cause+="${cause:+, }$node runs $version"
+    fi
+    if ((level > highest)); then highest=$level; fi
+  done < <(node_versions)
+  if [[ -z $cause ]]; then
+    ((highest < lowest_level)) || return 0
+    cause="feature level $highest is active"
+    ((highest > 0)) || cause='no node reports its feature level'
+  fi
+  fail $refused "a rolling upgrade is not possible, because $cause (expected: release $previous_release or newer on all nodes," \
+    "and feature level $lowest_level or higher); no pod was replaced. Either upgrade to $previous_release first and run" \
+    "'muster upgrade finish', or save a backup and restart all nodes at once, which interrupts the service: pods.sh restart --at-once"
 }
 
 replace() {
@@ -243,8 +290,14 @@ replace_refusing_pods() {
   done
   ((${#refusing[@]} > 0)) || return 0
   say "replacing ${refusing[*]}, whose settings were refused"
-  kube delete pod "${refusing[@]}" --ignore-not-found --timeout "${patience}s" >/dev/null
-  for pod in "${refusing[@]}"; do await_start "$pod"; done
+  replace_together "${refusing[@]}"
+}
+
+# Asks no disruption budget. usage: replace_together POD...
+replace_together() {
+  local pod
+  kube delete pod "$@" --ignore-not-found --timeout "${patience}s" >/dev/null
+  for pod in "$@"; do await_start "$pod"; done
 }
 
 await_start() {
@@ -409,7 +462,7 @@ restore() {
 while (($# > 0)); do
   case $1 in
     --help | -h) usage && exit ;;
-    --all | --yes | --up-to-damage) flag+=$1 ;;
+    --all | --at-once | --yes | --up-to-damage) flag+=$1 ;;
     -n | --namespace | --context | --name | --wait)
       (($# > 1)) || fail $invalid "$1 (expected: a value after it)"
       case $1 in
@@ -426,7 +479,7 @@ while (($# > 0)); do
 done
 [[ $patience =~ ^[1-9][0-9]{0,5}$ ]] || fail $invalid "--wait: $patience (expected: a number of seconds)"
 case "${words[0]:-} ${#words[@]}$flag" in
-  'restart 1' | 'restart 1--all' | 'save 2' | 'restore 2' | 'restore 2--yes') ;;
+  'restart 1' | 'restart 1--all' | 'restart 1--at-once' | 'save 2' | 'restore 2' | 'restore 2--yes') ;;
   'recover 3' | 'recover 3--up-to-damage' | 'rejoin 2' | 'release 1') ;;
   *) fail $invalid "${words[*]:-no command}${flag:+ $flag} (expected: a command as in 'pods.sh --help')" ;;
 esac

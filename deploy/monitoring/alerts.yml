@@ -435,7 +435,7 @@ groups:
           description: >-
             'muster explain {{ $labels.service }} --namespace {{ $labels.namespace }}' shows why. If the service was given up, deregister
             its instances and acknowledge its losses. If maintenance has emptied it on purpose, repeat its
-            'muster maintenance start' with --yes, using the command of release 0.6.0 or newer.
+            'muster maintenance start' with --yes.
 
       # A service whose last instance flaps is never down for long enough, so this rule goes on for 2 minutes after it was degraded.
       - alert: MusterServiceMostlyDown

@@ -63,6 +63,8 @@ record HostDouble(Path folder, String host) implements HostSession.Runner {
             reply.output("inventory");
         } else if (request instanceof HostQuery.ListServing) {
             Stream.of("n2", "n3", "n1").forEach(node -> reply.fact("serves", node));
+        } else if (request instanceof HostQuery.ListVersions) {
+            Stream.of("n1", "n2", "n3").forEach(node -> reply.fact("runs", node + " 6 0.8.0"));
         } else if (request instanceof HostChange.Restart restart && restart.sparesListening()) {
             reply.output(NodeControl.SPARED);
         } else if (request instanceof OperatorRequest.Observe observe

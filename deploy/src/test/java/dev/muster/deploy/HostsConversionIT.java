@@ -20,7 +20,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * {@code hosts.sh setup} converts a cluster of release 0.6.0 under load. alpha has nginx, gamma has the service and no systemd, and beta
+ * {@code hosts.sh setup} converts under load a cluster that release 0.6.0 has installed. alpha has nginx, gamma has the service and no systemd, and beta
  * has regular backups.
  */
 @EnabledOnOs(OS.LINUX)
@@ -91,6 +91,7 @@ final class HostsConversionIT {
                 .contains("reads /etc/muster/tls/n2-key.pem", "reads /backups", "uses /var/lib/muster");
         operate(
                 "scp root@beta:/etc/muster/backup.token .; cp tls/keeper.pem shared.pem; cp tls/keeper-key.pem shared-key.pem");
+        goThroughThePreviousRelease();
         unitWithTheKeyOfTheKeeperStopsTheConversion();
 
         convertUnderLoad();
@@ -107,6 +108,17 @@ final class HostsConversionIT {
             assertThat(Intruder.visit(rack, host)).as(host).isEqualTo(Intruder.HARMLESS);
         }
         reboot();
+    }
+
+    private void goThroughThePreviousRelease() throws Exception {
+        Result refused = cluster.script("setup");
+        assertThat(refused.code()).as(refused.text()).isEqualTo(3);
+        assertThat(refused.text()).contains("n1 runs 0.6.0", "--at-once");
+
+        String version = EarlierRelease.previousVersion();
+        Path next = folder.resolve("muster-" + version);
+        operate("cp -R '%s' '%s'".formatted(EarlierRelease.distribution(version, folder), next));
+        assertThat(rack.hosts(next, cluster.words("restart")).code()).isZero();
     }
 
     private void unitWithTheKeyOfTheKeeperStopsTheConversion() throws Exception {

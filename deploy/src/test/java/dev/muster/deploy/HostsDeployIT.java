@@ -114,7 +114,7 @@ final class HostsDeployIT {
         Files.writeString(folder.resolve(WEB).resolve("a 'name' with \"quotes\""), "");
 
         String release = releaseIn(ends(0, deploy("1")));
-        operate("hosts.sh deploy caller.yaml caller alpha");
+        operate("muster deploy caller.yaml caller --hosts alpha");
 
         assertThat(call("web", "/")).containsOnly("1");
         return release;
@@ -156,14 +156,14 @@ final class HostsDeployIT {
         Files.writeString(folder.resolve(WEB).resolve("version"), "2");
         Files.createDirectory(folder.resolve("elsewhere"));
 
-        String release = releaseIn(operate("cd elsewhere; hosts.sh deploy ../web.yaml ../web*build delta epsilon"));
+        String release = releaseIn(operate("cd elsewhere; muster deploy ../web.yaml ../web*build --hosts delta,epsilon"));
 
         assertThat(call("web", "/")).containsOnly("2");
         return release;
     }
 
     private void interruptedDeploymentExcludesAnotherAndIsRepeated() throws Exception {
-        Process interrupted = rack.startHosts(rack.programs(), deploy("3"));
+        Process interrupted = rack.startWithTls(rack.programs().resolve("bin/muster"), deploy("3"));
         await("the first host changes")
                 .atMost(RackCluster.SOON)
                 .until(() -> Files.readString(folder.resolve("hosts.log")).contains("delta: web: "));
@@ -172,7 +172,7 @@ final class HostsDeployIT {
         List<ProcessHandle> all = script.descendants().toList();
         Script.run(folder, Map.of(), "kill", "-STOP", Long.toString(script.pid()));
 
-        assertThat(ends(8, "rollback", "web", "epsilon", "delta")).contains("another command is deploying web");
+        assertThat(ends(8, "rollback", "web", "--hosts=epsilon,delta")).contains("another command is deploying web");
 
         script.destroyForcibly();
         all.forEach(ProcessHandle::destroyForcibly);
@@ -194,7 +194,7 @@ final class HostsDeployIT {
     private void rollbackChecksAllHostsFirst(String previous) throws Exception {
         String directory = WEB_RELEASES + "/" + previous;
         rack.succeeds("epsilon", "mv " + directory + "/version /root");
-        assertThat(ends(3, "rollback", "web", "delta", "epsilon")).contains("a file in " + directory + " has changed");
+        assertThat(ends(3, "rollback", "web", "--hosts=delta,epsilon")).contains("a file in " + directory + " has changed");
         assertThat(call("web", "/")).containsOnly("3");
         rack.succeeds("epsilon", "mv /root/version " + directory);
 
@@ -204,14 +204,14 @@ final class HostsDeployIT {
     }
 
     private void faultsBeforeTheFirstChangeAreNamed() throws Exception {
-        assertThat(ends(3, "deploy", folder + "/web.yaml", folder + "/no such.jar", "delta"))
+        assertThat(ends(3, "deploy", folder + "/web.yaml", folder + "/no such.jar", "--hosts=delta"))
                 .contains("no such.jar (expected: a file or a directory");
-        assertThat(ends(3, "deploy", folder + "/web.yaml", folder.toString(), "delta"))
+        assertThat(ends(3, "deploy", folder + "/web.yaml", folder.toString(), "--hosts=delta"))
                 .contains("whose keys would reach the service");
         Files.copy(folder.resolve("web.yaml"), folder.resolve("my web.yaml"));
-        assertThat(ends(3, "deploy", folder + "/my web.yaml", folder + "/" + WEB, "delta"))
-                .contains("the name of the service: my web");
-        assertThat(ends(3, "deploy", folder + "/web.yaml", folder + "/" + WEB, "delta", "10.77.0.9"))
+        assertThat(ends(3, "deploy", folder + "/my web.yaml", folder + "/" + WEB, "--hosts=delta"))
+                .contains("my web.yaml (expected: the name of a service");
+        assertThat(ends(3, "deploy", folder + "/web.yaml", folder + "/" + WEB, "--hosts=delta,10.77.0.9"))
                 .contains("10.77.0.9 does not answer");
 
         // The disk has the bytes, but too few inodes, so the copy fails halfway.
@@ -255,7 +255,7 @@ final class HostsDeployIT {
 
     private String[] deploy(String version) throws Exception {
         Files.writeString(folder.resolve(WEB).resolve("version"), version);
-        return new String[] {"deploy", folder + "/web.yaml", folder + "/" + WEB, "delta", "epsilon"};
+        return new String[] {"deploy", folder + "/web.yaml", folder + "/" + WEB, "--hosts=delta,epsilon"};
     }
 
     /** Returns the answers of the listed instances, of which each host has one. */
@@ -279,7 +279,7 @@ final class HostsDeployIT {
     }
 
     private String ends(int code, String... arguments) throws Exception {
-        Result result = rack.hosts(rack.programs(), arguments);
+        Result result = rack.withTls(rack.programs().resolve("bin/muster"), arguments);
         assertThat(result.code()).as(result.text()).isEqualTo(code);
         return result.text();
     }

@@ -57,7 +57,7 @@ final class HostsJumpIT {
         String deployed = operate("""
                 mkdir job; echo text >job/file
                 printf 'argv: [/bin/sleep, "3000"]\\ntrial: 1s\\n' >job.yaml
-                hosts.sh deploy job.yaml job""" + " " + String.join(" ", HOSTS));
+                muster deploy job.yaml job --hosts=""" + String.join(",", HOSTS));
 
         assertThat(deployed).contains(" on " + String.join(" ", HOSTS)).doesNotContain("Welcome");
         assertThat(operate("hosts.sh status h1").lines().filter(line -> line.contains("the keeper runs")))

@@ -94,7 +94,7 @@ final class HostsNotifyIT {
                 printf '%s\\n' 'argv: [/bin/sh, run]' 'trial: 1s' 'restart: {budget: 2}' >worker.yaml
                 for version in 1 2 3; do
                   echo "until [ -e /srv/poison ]; do sleep 1; done; exit $version" >worker/run
-                  MUSTER_DEPLOYER=alice hosts.sh deploy worker.yaml worker gamma delta
+                  MUSTER_DEPLOYER=alice muster deploy worker.yaml worker --hosts gamma,delta
                 done
                 hosts.sh restart alpha beta gamma
                 hosts.sh renew alpha beta gamma
@@ -147,7 +147,7 @@ final class HostsNotifyIT {
                 mkdir caller
                 echo 'while :; do /opt/muster/bin/muster services watch worker; sleep 5; done' >caller/run
                 printf '%s\\n' 'argv: [/bin/sh, run]' 'trial: 1s' >caller.yaml
-                hosts.sh deploy caller.yaml caller delta
+                muster deploy caller.yaml caller --hosts delta
                 hosts.sh down alpha beta gamma
                 """);
         for (String host : cluster.hosts()) {

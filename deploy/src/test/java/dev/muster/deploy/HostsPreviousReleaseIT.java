@@ -75,9 +75,9 @@ final class HostsPreviousReleaseIT {
         assertThat(processesOfWeb()).as("the service keeps running").isEqualTo(processes);
         nodes.succeeds("status");
 
-        operate("printf 2 >web/version; hosts.sh deploy web.yaml web gamma delta");
+        operate("printf 2 >web/version; muster deploy web.yaml web --hosts gamma,delta");
         assertWebAnswers("2");
-        operate("hosts.sh rollback web gamma delta");
+        operate("muster rollback web --hosts gamma,delta");
         assertWebAnswers("1");
 
         oneHostReturnsToThePreviousRelease();
@@ -100,8 +100,8 @@ final class HostsPreviousReleaseIT {
                   muster keeper init $name | sed 's/^trial: .*/trial: 1s/' >$name.yaml
                 done
                 printf 1 >web/version
-                hosts.sh deploy web.yaml web gamma delta
-                hosts.sh deploy caller.yaml caller alpha
+                muster deploy web.yaml web --hosts gamma,delta
+                muster deploy caller.yaml caller --hosts alpha
                 """.formatted(PROJECT, previous));
         for (String host : HOSTS) {
             assertProgramsAreIn(host, "muster-" + version);
@@ -110,9 +110,9 @@ final class HostsPreviousReleaseIT {
     }
 
     private void thisReleaseDeploysWithoutAnUpgrade() throws Exception {
-        operate("printf 2 >web/version; echo early >web/note; hosts.sh deploy web.yaml web gamma delta; rm web/note");
+        operate("printf 2 >web/version; echo early >web/note; muster deploy web.yaml web --hosts gamma,delta; rm web/note");
         assertWebAnswers("2");
-        operate("hosts.sh rollback web gamma delta");
+        operate("muster rollback web --hosts gamma,delta");
         assertWebAnswers("1");
         for (String host : HOSTS) {
             assertProgramsAreIn(host, "muster-" + version);
@@ -125,7 +125,7 @@ final class HostsPreviousReleaseIT {
         for (String host : HOSTS) {
             assertProgramsAreIn(host, "muster-" + version);
         }
-        operate(path + "echo late >web/note; hosts.sh deploy web.yaml web gamma delta");
+        operate(path + "echo late >web/note; muster deploy web.yaml web --hosts gamma,delta");
         assertWebAnswers("2");
     }
 

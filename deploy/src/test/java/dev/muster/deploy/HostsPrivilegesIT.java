@@ -199,14 +199,12 @@ final class HostsPrivilegesIT {
     @Test
     void machineWithoutAJdkChangesNothing() throws Exception {
         cluster.succeeds("setup");
-        rack.shell("mkdir job; touch job/file; echo 'argv: [/bin/sleep, \"600\"]' >job.yaml");
         String before = rack.shell("ls tls").text();
 
-        Result refused = rack.shell("JAVA_HOME=/missing hosts.sh deploy job.yaml job alpha");
+        Result refused = rack.shell("JAVA_HOME=/missing hosts.sh renew --authority alpha");
 
         assertThat(rack.shell("ls tls").text()).isEqualTo(before);
         assertThat(refused.code()).as(refused.text()).isEqualTo(3);
         assertThat(refused.text()).contains("nothing was changed", "JDK 25 or newer", "apt install");
-        rack.succeeds("alpha", "test ! -e /etc/muster/deployed && test ! -e /opt/muster-releases");
     }
 }

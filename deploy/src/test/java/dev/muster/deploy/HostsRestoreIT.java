@@ -63,7 +63,7 @@ final class HostsRestoreIT {
                 mkdir worker
                 echo 'exec sleep 10000' >worker/run
                 printf '%s\\n' 'argv: [/bin/sh, run]' 'trial: 1s' >worker.yaml
-                hosts.sh deploy worker.yaml worker alpha --keyspace invoice
+                muster deploy worker.yaml worker --hosts alpha --keyspace invoice
                 muster status
                 """);
         fetchWhenCurrent("newest.backup");

@@ -2,12 +2,10 @@
 package dev.muster.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.muster.support.Child.Result;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * hosts.sh restart with a cluster that was installed by hand with release 0.1.0.
  *
- * <p>The upgrade may interrupt writes 2 s longer than a failover in the same test. One host also goes back.
+ * <p>It is upgraded only at once. Afterwards, a restart may interrupt writes 2 s longer than a failover in the same test.
  */
 @EnabledOnOs(OS.LINUX)
 @Tag("nightly")
@@ -59,7 +57,7 @@ final class HostsUpgradeIT {
     }
 
     @Test
-    void clusterOfTheFirstReleaseIsUpgradedWithoutAnOutage() throws Exception {
+    void clusterOfTheFirstReleaseIsUpgradedAtOnceAndThenRestartsWithoutAnOutage() throws Exception {
         Path first = EarlierRelease.distribution("0.1.0", folder);
         int number = 0;
         for (String host : cluster.hosts()) {
@@ -68,13 +66,22 @@ final class HostsUpgradeIT {
         cluster.awaitHealthy("n1,n2,n3");
         rack.on("beta", "echo '" + HEAP + "' >>/etc/muster/keeper/registry-node.yaml");
 
-        Duration upgrade;
+        Map<String, String> nodes = cluster.nodes();
+        Result refused = cluster.script("restart");
+        assertThat(refused.code()).as(refused.text()).isEqualTo(3);
+        assertThat(refused.text()).contains("n1 runs ", "muster upgrade finish", "--at-once");
+        assertThat(cluster.nodes()).isEqualTo(nodes);
+        assertThat(rack.succeeds("alpha", "ls /opt")).doesNotContain(String.valueOf(Rack.DISTRIBUTION.getFileName()));
+
+        cluster.succeeds("restart", "--at-once");
+
+        Duration restart;
         Duration failover;
-        try (Writes writes = Writes.begin(rack, folder.resolve("upgrade"), cluster.endpoints())) {
+        try (Writes writes = Writes.begin(rack, folder.resolve("restart"), cluster.endpoints())) {
             cluster.succeeds("restart");
             writes.end();
             writes.areAllAt(cluster.endpoints());
-            upgrade = writes.longestGap();
+            restart = writes.longestGap();
         }
         // For comparison, under the same load.
         try (Writes writes = Writes.begin(rack, folder.resolve("failover"), cluster.endpoints())) {
@@ -83,9 +90,9 @@ final class HostsUpgradeIT {
             writes.end();
             failover = writes.longestGap();
         }
-        System.out.printf("without a write: upgrade %d ms, failover %d ms%n", upgrade.toMillis(), failover.toMillis());
+        System.out.printf("without a write: restart %d ms, failover %d ms%n", restart.toMillis(), failover.toMillis());
         assertThat(failover).isLessThan(FAILOVER);
-        assertThat(upgrade).as("compared with a failover of " + failover).isLessThan(failover.plus(TOLERANCE));
+        assertThat(restart).as("compared with a failover of " + failover).isLessThan(failover.plus(TOLERANCE));
         assertThat(rack.on("beta", "pgrep -af dev.muster.server.Mai[n]").text()).contains("-Xmx300m");
 
         for (String host : cluster.hosts()) {
@@ -95,28 +102,6 @@ final class HostsUpgradeIT {
                     .allMatch(process -> process.contains("/opt/" + Rack.DISTRIBUTION.getFileName() + "/lib/"));
             assertThat(rack.on(host, "ls /opt").text()).contains("muster-0.1.0");
         }
-        oneHostGoesBackAndForth();
-    }
-
-    /** With the commands of the manual. */
-    private void oneHostGoesBackAndForth() throws Exception {
-        List<String> blocks = Manual.commands("upgrade.md", "Roll back");
-        List<String> first = Manual.commands("../reference/compatibility.md", "Roll back to 0.2.0 or 0.1.0");
-        String commands = first.get(0) + blocks.get(0).replaceAll("muster-[0-9.]+", "muster-0.1.0");
-        Result back = rack.on("gamma", commands.replace("10.0.0.3", "10.77.0.3"));
-        assertThat(back.code()).as(back.text()).isZero();
-        await("the node of 0.1.0 is ready for its keeper")
-                .atMost(RackCluster.SOON)
-                .until(() -> rack.on("gamma", "/opt/muster/bin/muster keeper ps")
-                        .text()
-                        .contains("ready"));
-        assertThat(rack.on("gamma", "pgrep -af dev.muster.server.Mai[n]").text())
-                .contains("/opt/muster-0.1.0/lib/");
-        cluster.awaitHealthy("n1,n2,n3");
-
-        cluster.succeeds("restart");
-        assertThat(rack.on("gamma", "pgrep -af dev.muster.server.Mai[n]").text())
-                .contains("/opt/" + Rack.DISTRIBUTION.getFileName() + "/lib/");
     }
 
     private String leader() throws Exception {

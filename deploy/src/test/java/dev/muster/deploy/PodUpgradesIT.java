@@ -16,8 +16,6 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Upgrades and changes of settings by the commands of the manual, under real kubelets. */
 @Tag("nightly")
@@ -27,18 +25,10 @@ final class PodUpgradesIT extends UnderKubelets {
             "kubectl apply -f " + Kubelets.RESOURCES.resolve("released/kubernetes-0.3.0");
     private static final String[] ONE_AT_A_TIME = {"replacing muster-2", "replacing muster-1", "replacing muster-0"};
 
-    /** The chart of 0.6.0 brought changed settings to running pods, and had another memory limit. */
-    static List<String> earlierVersions() throws IOException {
-        return List.of("0.6.0", EarlierRelease.previousVersion());
-    }
-
-    @ParameterizedTest
-    @MethodSource("earlierVersions")
-    void upgradeFromAnEarlierReleaseFailsNoWriteAndLosesNoLease(String version, @TempDir Path logs) throws Exception {
-        Path previous = EarlierRelease.distribution(version, logs);
-        kubelets.load(Kubelets.REPOSITORY + ":" + version, imageOf(previous, version));
-        namespace.install(manual("Install", 0).replace("kubernetes/chart", previous + "/kubernetes/chart"));
-        assertThat(images()).containsOnly(Kubelets.REPOSITORY + ":" + version);
+    @Test
+    void upgradeFromThePreviousReleaseFailsNoWriteAndLosesNoLease(@TempDir Path logs) throws Exception {
+        String version = EarlierRelease.previousVersion();
+        install(version, logs);
         String claims = claims();
         ClientPods clients = new ClientPods(namespace, version, "host1").start();
 
@@ -49,6 +39,26 @@ final class PodUpgradesIT extends UnderKubelets {
         clients.assertNothingLost();
         clients.assertNoCallFailed();
         assertThat(namespace.kubectlCalls()).noneMatch(call -> call.contains("-- muster backup"));
+    }
+
+    /** The chart of 0.6.0 brought changed settings to running pods, and had another memory limit. */
+    @Test
+    void olderReleaseIsOnlyUpgradedAtOnce(@TempDir Path logs) throws Exception {
+        install("0.6.0", logs);
+        String claims = claims();
+
+        assertThat(namespace.fails(4, manual("Upgrade", 0))).contains("muster-0 runs 0.6.0", "restart --at-once");
+        assertThat(images()).containsOnly(Kubelets.REPOSITORY + ":0.6.0");
+        namespace.succeeds("pods.sh restart --at-once");
+
+        assertUpgraded(claims);
+    }
+
+    private void install(String version, Path logs) throws Exception {
+        Path release = EarlierRelease.distribution(version, logs);
+        kubelets.load(Kubelets.REPOSITORY + ":" + version, imageOf(release, version));
+        namespace.install(manual("Install", 0).replace("kubernetes/chart", release + "/kubernetes/chart"));
+        assertThat(images()).containsOnly(Kubelets.REPOSITORY + ":" + version);
     }
 
     private static Path imageOf(Path distribution, String version) {

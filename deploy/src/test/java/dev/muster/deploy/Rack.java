@@ -197,27 +197,37 @@ final class Rack {
 
     /** Runs the hosts.sh of a distribution on a machine of the network that is none of the hosts. */
     Result hosts(Path distribution, String... arguments) throws IOException, InterruptedException {
+        return withTls(distribution.resolve("bin/hosts.sh"), arguments);
+    }
+
+    /** Runs a program with the option {@code --tls}. */
+    Result withTls(Path program, String... arguments) throws IOException, InterruptedException {
         long start = System.nanoTime();
-        String script = distribution.resolve("bin/hosts.sh").toString();
-        Result result = run(Stream.of(Stream.of(script), Stream.of(arguments), Stream.of("--tls", tls().toString()))
-                .flatMap(words -> words));
+        Result result = run(wordsWithTls(program, arguments));
         System.out.printf(
-                "hosts.sh %s: %d after %d ms%n%s%n",
+                "%s %s: %d after %d ms%n%s%n",
+                program.getFileName(),
                 String.join(" ", arguments), result.code(), (System.nanoTime() - start) / 1_000_000, result.text());
         return result;
     }
 
     /** Starts hosts.sh like {@link #hosts}, and returns while it runs. */
     Process startHosts(Path distribution, String... arguments) throws IOException {
-        ProcessBuilder script = new ProcessBuilder(enter(Stream.of(
-                        Stream.of(distribution.resolve("bin/hosts.sh").toString()),
-                        Stream.of(arguments),
-                        Stream.of("--tls", tls().toString()))
-                .flatMap(words -> words)));
+        return startWithTls(distribution.resolve("bin/hosts.sh"), arguments);
+    }
+
+    /** Starts a program like {@link #withTls}, and returns while it runs. Its output goes to {@code hosts.log}. */
+    Process startWithTls(Path program, String... arguments) throws IOException {
+        ProcessBuilder script = new ProcessBuilder(enter(wordsWithTls(program, arguments)));
         script.environment().putAll(variables());
         return script.redirectErrorStream(true)
                 .redirectOutput(folder.resolve("hosts.log").toFile())
                 .start();
+    }
+
+    private Stream<String> wordsWithTls(Path program, String... arguments) {
+        return Stream.of(Stream.of(program.toString()), Stream.of(arguments), Stream.of("--tls", tls().toString()))
+                .flatMap(words -> words);
     }
 
     /** Copies a folder of this machine to a host, as a new folder that all users can read. */

@@ -98,9 +98,9 @@ final class RecordedInstallationIT {
             commandsForServicesAnswerAsRecorded(recorded);
         }
 
-        operate("hosts.sh rollback web alpha delta");
+        operate("muster rollback web --hosts alpha,delta");
         assertThat(answersOfWeb()).containsExactly("1", "1");
-        operate("printf 3 >web/version; hosts.sh deploy web.yaml web alpha delta");
+        operate("printf 3 >web/version; muster deploy web.yaml web --hosts alpha,delta");
         assertThat(answersOfWeb()).containsExactly("3", "3");
         if (hasServiceCommands) {
             assertWebHasItsSecret();

@@ -22,22 +22,9 @@ import java.util.stream.Stream;
 
 /** Reads the command line of {@code hosts.sh}. Refuses one that is wrong by itself, before any host is asked. For one use. */
 final class ArgumentParser {
-    private static final Set<String> COMMANDS = Set.of(
-            "setup",
-            "up",
-            "status",
-            "restart",
-            "add",
-            "remove",
-            "replace",
-            "renew",
-            "down",
-            "backup",
-            "deploy",
-            "rollback");
+    private static final Set<String> COMMANDS =
+            Set.of("setup", "up", "status", "restart", "add", "remove", "replace", "renew", "down", "backup");
     static final int MAX_SERVICE_HOSTS = 100;
-    static final String KEYSPACE = "[a-zA-Z0-9][a-zA-Z0-9._-]*\\*?";
-    static final String RELEASE = "[0-9a-f]{12}";
     static final String HOST = "[a-zA-Z0-9._:@][a-zA-Z0-9._:@-]*";
     private static final String LISTED_HOST = "[a-zA-Z0-9._:][a-zA-Z0-9._:@-]*";
 
@@ -71,7 +58,7 @@ final class ArgumentParser {
         for (String word = words.poll(); word != null; word = words.poll()) {
             if (isHelp(word)) {
                 return Optional.empty();
-            } else if (operands.size() < operandCount() && !word.startsWith("-")) {
+            } else if (is("backup") && operands.isEmpty() && !word.startsWith("-")) {
                 operands.add(word);
             } else if (word.matches(HOST)) {
                 hosts.add(word);
@@ -96,20 +83,18 @@ final class ArgumentParser {
         return List.of(commands).contains(command);
     }
 
-    private int operandCount() {
-        return is("deploy") ? 2 : is("rollback", "backup") ? 1 : 0;
+    private void readOption(String word) {
+        Option option = Stream.of(Option.values())
+                .filter(each -> word.equals("--" + each.word()))
+                .findAny()
+                .orElseThrow(() -> unknown(word));
+        List<String> values = values(option, word);
+        options.computeIfAbsent(option, absent -> new ArrayList<>()).addAll(values);
     }
 
-    private void readOption(String word) {
-        Optional<Option> option = Stream.of(Option.values())
-                .filter(each -> word.equals("--" + each.word()))
-                .findAny();
-        if (option.isEmpty()) {
-            printUsage.run();
-            throw CommandFailure.refused(word + ": unknown option, or no name of a host");
-        }
-        List<String> values = values(option.get(), word);
-        options.computeIfAbsent(option.get(), absent -> new ArrayList<>()).addAll(values);
+    private CommandFailure unknown(String word) {
+        printUsage.run();
+        return CommandFailure.refused(word + ": unknown option, or no name of a host");
     }
 
     private List<String> values(Option option, String word) {
@@ -139,18 +124,7 @@ final class ArgumentParser {
                         here,
                         "without a name",
                         "only with setup and up, and up to 63 lower-case letters, digits, '.', '_' and '-'");
-            case KEYSPACE ->
-                value(
-                        text -> is("deploy") && text.matches(KEYSPACE),
-                        here,
-                        "without a name",
-                        "only with deploy, and the name of a keyspace");
-            case TO ->
-                value(
-                        text -> is("rollback") && text.matches(RELEASE),
-                        here,
-                        "without a release",
-                        "only with rollback, and the 12 characters of a release");
+            case KEYSPACE, TO -> throw unknown(word);
             case RESTORE ->
                 value(
                         text -> Files.isRegularFile(Path.of(text)) && Files.isReadable(Path.of(text)),
@@ -219,14 +193,8 @@ final class ArgumentParser {
                 .sorted()
                 .collect(Collectors.joining(" "));
         require(twice.isEmpty(), twice + ": listed twice (expected: each host once)");
-        require(
-                operandCount() == 0 || !hosts.isEmpty(),
-                command + ": no host (expected: "
-                        + (is("backup")
-                                ? "backup FILE HOST..."
-                                : "deploy NAME.yaml ARTIFACT HOST..., or rollback NAME HOST...")
-                        + ")");
-        int most = operandCount() > 0 ? MAX_SERVICE_HOSTS : is("replace") ? 7 : is("remove") ? 6 : 5;
+        require(!is("backup") || !hosts.isEmpty(), "backup: no host (expected: backup FILE HOST...)");
+        int most = is("backup") ? MAX_SERVICE_HOSTS : is("replace") ? 7 : is("remove") ? 6 : 5;
         requireHosts(!hosts.isEmpty() && hosts.size() <= most, "1 to " + most);
     }
 
@@ -249,7 +217,7 @@ final class ArgumentParser {
                 lost,
                 added,
                 Map.copyOf(options),
-                ServiceSettings.OF_SCRIPT);
+                ServiceSettings.NONE);
     }
 
     private void requireHosts(boolean condition, String expected) {

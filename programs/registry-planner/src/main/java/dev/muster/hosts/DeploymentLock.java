@@ -50,8 +50,6 @@ record DeploymentLock(StepContext context, String service, String host) {
     }
 
     private String rollback(Arguments arguments) {
-        return arguments.service().isScript()
-                ? "hosts.sh rollback " + service + " " + String.join(" ", arguments.hosts())
-                : "muster rollback " + service + " --hosts " + String.join(",", arguments.hosts());
+        return "muster rollback " + service + " --hosts " + String.join(",", arguments.hosts());
     }
 }

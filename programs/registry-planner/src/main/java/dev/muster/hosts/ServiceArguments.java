@@ -9,8 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Turns a {@link ServiceCommand} into the {@link Arguments} that {@code hosts.sh} executes, too. Refuses invalid values. For one use. */
+/** Turns a {@link ServiceCommand} into {@link Arguments}. Refuses invalid values. For one use. */
 final class ServiceArguments {
+    private static final String KEYSPACE = "[a-zA-Z0-9][a-zA-Z0-9._-]*\\*?";
+    private static final String RELEASE = "[0-9a-f]{12}";
+
     private final ServiceTarget target;
     private final List<String> hosts;
     private final Map<Option, List<String>> options = new EnumMap<>(Option.class);
@@ -26,12 +29,11 @@ final class ServiceArguments {
 
     Arguments of(ServiceCommand command, InputStream standardInput, Terminal terminal) {
         if (command instanceof ServiceCommand.Deploy deploy) {
-            put(Option.KEYSPACE, deploy.keyspaces(), ArgumentParser.KEYSPACE, "the name of a keyspace");
+            put(Option.KEYSPACE, deploy.keyspaces(), KEYSPACE, "the name of a keyspace");
             if (deploy.verify().filter(String::isBlank).isPresent()) {
                 throw CommandFailure.refused("--verify: empty (expected: a command for the shell)");
             }
             ServiceSettings settings = new ServiceSettings(
-                    false,
                     deploy.secrets().map(file -> Secrets.read(file, standardInput, terminal)),
                     deploy.verify().map(text -> new Verification(text, deploy.verifyTimeout())),
                     deploy.label(),
@@ -42,7 +44,7 @@ final class ServiceArguments {
             put(
                     Option.TO,
                     rollback.release().stream().toList(),
-                    ArgumentParser.RELEASE,
+                    RELEASE,
                     "the 12 characters of a release; see \"muster history\"");
             return byName("rollback", ServiceCommand.Data.ASK);
         }
@@ -64,7 +66,7 @@ final class ServiceArguments {
         return arguments(
                 command,
                 List.of(target.name()),
-                new ServiceSettings(false, Optional.empty(), Optional.empty(), "", data));
+                new ServiceSettings(Optional.empty(), Optional.empty(), "", data));
     }
 
     private Arguments arguments(String command, List<String> operands, ServiceSettings settings) {

@@ -6,23 +6,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The options of a command for one service that {@code hosts.sh} does not have. Immutable.
+ * The options of a command for one service. Immutable.
  *
- * @param isScript whether the operator has called {@code hosts.sh}
  * @param label the name for the release; empty for one from the artifact
  */
 record ServiceSettings(
-        boolean isScript,
         Optional<Secrets> secrets,
         Optional<Verification> verification,
         String label,
         ServiceCommand.Data data) {
-    static final ServiceSettings OF_SCRIPT =
-            new ServiceSettings(true, Optional.empty(), Optional.empty(), "", ServiceCommand.Data.ASK);
+    static final ServiceSettings NONE =
+            new ServiceSettings(Optional.empty(), Optional.empty(), "", ServiceCommand.Data.ASK);
 
     /** Returns what the planner needs to know. That contains no secret. */
     List<String> facts() {
-        List<String> facts = new ArrayList<>(List.of("program " + (isScript ? "hosts.sh" : "muster")));
+        List<String> facts = new ArrayList<>();
         secrets.ifPresent(given -> facts.add("secrets " + given.digest()));
         verification.ifPresent(command -> facts.add("verify"));
         if (data != ServiceCommand.Data.ASK) {

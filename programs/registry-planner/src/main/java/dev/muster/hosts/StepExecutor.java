@@ -104,6 +104,8 @@ final class StepExecutor {
         switch (action) {
             case Question.AskServing step ->
                 context.ask(AnswerTopic.SERVING, on, new HostQuery.ListServing(step.endpoints()));
+            case Question.AskVersions step ->
+                context.ask(AnswerTopic.VERSIONS, on, new HostQuery.ListVersions(step.endpoints()));
             case Question.AskOrder _ -> nodes.askOrder(on);
             case Question.AskLost _ -> context.survey(AnswerTopic.LOST, on, List.of());
             case Question.AskServices _ -> context.survey(AnswerTopic.SERVICES, on, List.of());

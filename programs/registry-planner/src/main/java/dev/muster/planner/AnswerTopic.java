@@ -14,6 +14,8 @@ public enum AnswerTopic {
     UNITS,
     /** Each host names the nodes that it sees serving, as {@code serves}. */
     SERVING,
+    /** Each host names the nodes that answer it, as {@code runs NODE LEVEL VERSION}. */
+    VERSIONS,
     /** The serving nodes as one host sees them, with the leader last. */
     ORDER,
     /** Hosts whose nodes were not restarted with others, because they had joined the cluster meanwhile. */

@@ -24,17 +24,18 @@ final class FactRules {
     private static final int MAX_QUOTED_CHARS = 80;
 
     private static final Pattern CONTROL = Pattern.compile("[\\x00-\\x08\\x0a-\\x1f\\x7f]");
-    private static final Map<String, Pattern> FORMS = Map.of(
-            "address", Pattern.compile(PLACE),
-            "address-of", Pattern.compile(PLACE),
-            "node", Pattern.compile(NAME),
-            "member", Pattern.compile(MEMBER),
-            "former", Pattern.compile(MEMBER),
-            "standby", Pattern.compile(ENDPOINTS),
-            "endpoints", Pattern.compile(ENDPOINTS),
-            "serves", Pattern.compile(NAME),
-            "authority", Pattern.compile(BASE64),
-            "keeper-certificate", Pattern.compile(BASE64));
+    private static final Map<String, Pattern> FORMS = Map.ofEntries(
+            Map.entry("address", Pattern.compile(PLACE)),
+            Map.entry("address-of", Pattern.compile(PLACE)),
+            Map.entry("node", Pattern.compile(NAME)),
+            Map.entry("member", Pattern.compile(MEMBER)),
+            Map.entry("former", Pattern.compile(MEMBER)),
+            Map.entry("standby", Pattern.compile(ENDPOINTS)),
+            Map.entry("endpoints", Pattern.compile(ENDPOINTS)),
+            Map.entry("serves", Pattern.compile(NAME)),
+            Map.entry("runs", Pattern.compile(NAME + " \\d{1,9} .+")),
+            Map.entry("authority", Pattern.compile(BASE64)),
+            Map.entry("keeper-certificate", Pattern.compile(BASE64)));
 
     private FactRules() {}
 

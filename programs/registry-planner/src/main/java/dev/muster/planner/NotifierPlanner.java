@@ -44,7 +44,7 @@ final class NotifierPlanner {
                 .toList();
         if (request.notifies() && !older.isEmpty()) {
             plan.problem("--notify: " + PlanBuilder.names(older)
-                    + " have an earlier release (expected: 0.8.0 or newer); first run:" + " hosts.sh restart "
+                    + " have an earlier release (expected: 0.8.0 or newer); first run: hosts.sh restart "
                     + request.presentHosts());
         }
     }

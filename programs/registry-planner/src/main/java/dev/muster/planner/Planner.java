@@ -103,6 +103,7 @@ final class Planner {
         layout.validate();
         restarts.validate(layout.restartsNodes());
         plan.stopAtProblems();
+        restarts.requireCompatibleNodes(layout.restartsNodes());
 
         describeCluster();
         switch (request.command()) {

@@ -163,8 +163,7 @@ final class ReleasePlanner {
                                             && before.stream()
                                                     .anyMatch(host ->
                                                             !host.former(target).equals(target))
-                                    ? ", or take it back with \""
-                                            + request.serviceOptions().program() + " rollback\""
+                                    ? ", or take it back with \"muster rollback\""
                                     : ""));
         }
         for (ServiceState host : before) {

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * @param backup the checksum of the backup to restore
  * @param clusterName the name for a new cluster
  * @param notifies whether the command has the URL of a webhook
- * @param release the name of the distribution, such as {@code muster-0.4.0}
+ * @param release the name of the distribution, such as {@code muster-0.9.0}
  * @param build the checksum of the distribution
  * @param surveySeconds the duration of the survey, during which each host has read its clock
  * @param service the service, if the command concerns one; the hosts of such a command need not have a node

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.planner;
 
+import dev.muster.config.system.RollingUpgrade;
 import dev.muster.planner.step.Change;
 import dev.muster.planner.step.KeeperStep;
 import dev.muster.planner.step.NodeStep;
 import dev.muster.planner.step.Question;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,6 +49,47 @@ final class RestartPlanner {
         if (inTurn && !request.atOnce()) {
             obstacle().ifPresent(plan::problem);
         }
+    }
+
+    /**
+     * Refuses the command if it would run nodes of this release beside nodes that are too old. A running node that does not answer is
+     * judged by the release on its host. {@code converts} is as for {@link #validate}.
+     */
+    void requireCompatibleNodes(boolean converts) {
+        boolean restartsInTurn =
+                (converts || request.command() == Command.RESTART) && !request.atOnce() && cluster.size() > 1;
+        List<Host> running = cluster.hosts(seat ->
+                seat.host().state() != Host.State.NONE && !request.adds(seat.host().destination()));
+        boolean adds = request.command() == Command.ADD || request.command() == Command.REPLACE;
+        if (running.isEmpty() || !(restartsInTurn || adds)) {
+            return;
+        }
+        List<String> asked = running.stream().map(Host::destination).toList();
+        Collection<Facts> answers = plan.ask(AnswerTopic.VERSIONS, asked, new Question.AskVersions(allEndpoints()))
+                .values();
+        List<String[]> reports = answers.stream()
+                .flatMap(facts -> facts.all("runs").stream())
+                .map(report -> report.split(" ", 3))
+                .filter(words -> words.length == 3)
+                .toList();
+        if (reports.isEmpty()
+                && cluster.seats().stream().noneMatch(RestartPlanner::isActive)
+                && answers.stream().noneMatch(facts -> facts.has("error"))) {
+            // No node serves, so there is no service to interrupt.
+            return;
+        }
+        Map<String, String> versions = new HashMap<>();
+        running.forEach(host -> versions.put(host.node(), host.facts().text("uses").replaceFirst("^muster-", "")));
+        reports.forEach(words -> versions.put(words[0], words[2]));
+        int level = reports.stream()
+                .mapToInt(words -> Integer.parseInt(words[1]))
+                .max()
+                .orElse(0);
+        String atOnce = adds
+                ? "hosts.sh restart " + PlanBuilder.names(cluster.survey().members(request)) + " --at-once"
+                : "add --at-once";
+        RollingUpgrade.obstacle(versions, level, atOnce).ifPresent(plan::problem);
+        plan.stopAtProblems();
     }
 
     /** Restarts the nodes that take no part in the cluster at the same time, and then the others one after the other. */
@@ -147,14 +191,17 @@ final class RestartPlanner {
      * the nodes on hosts that ssh does not reach.
      */
     private boolean mayAnyNodeServe() {
-        String endpoints = Stream.concat(
-                        cluster.peers().members().stream().map(PeerEntry::endpoint),
-                        cluster.seats().stream().flatMap(seat -> seat.movedFrom().stream()))
-                .collect(Collectors.joining(","));
-        Map<String, Facts> answers = plan.ask(AnswerTopic.SERVING, destinations(), new Question.AskServing(endpoints));
+        Map<String, Facts> answers = plan.ask(AnswerTopic.SERVING, destinations(), new Question.AskServing(allEndpoints()));
         return destinations().stream()
                 .map(answers::get)
                 .anyMatch(facts -> facts == null || facts.has("error") || facts.has("serves"));
+    }
+
+    private String allEndpoints() {
+        return Stream.concat(
+                        cluster.peers().members().stream().map(PeerEntry::endpoint),
+                        cluster.seats().stream().flatMap(seat -> seat.movedFrom().stream()))
+                .collect(Collectors.joining(","));
     }
 
     /** Returns all hosts: first those whose nodes do not serve, that of the leader last. Safety does not depend on this order. */

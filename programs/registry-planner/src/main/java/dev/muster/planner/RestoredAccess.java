@@ -90,7 +90,7 @@ final class RestoredAccess {
         }
         if (!others.isEmpty()) {
             warnings.add("warning: the restored cluster does not admit these certificates in " + folder.path()
-                    + ", which are not from \"hosts.sh deploy\": " + String.join(" ", others)
+                    + ", which are not from \"muster deploy\": " + String.join(" ", others)
                     + ". For a service whose access was not revoked, repeat its \"muster access admit NAME\"");
         }
         return warnings;

@@ -71,7 +71,7 @@ record Service(
             Stream.of("user", "release")
                     .filter(document::has)
                     .forEach(key -> plan.problem(name + ".yaml has the key " + key
-                            + " (expected: a manifest without it, because hosts.sh deploy sets it); remove it"));
+                            + " (expected: a manifest without it, because muster deploy sets it); remove it"));
             jars(document).stream()
                     .filter(jar -> !file.isEmpty() && !file.equals(jar.name()) && !isVersionOf(jar))
                     .findFirst()

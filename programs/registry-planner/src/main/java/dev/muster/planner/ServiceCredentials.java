@@ -63,7 +63,7 @@ final class ServiceCredentials {
                     + " (expected: another name for the service); rename its manifest");
         } else if (!needy.isEmpty() && folder.hasCertificate(name) && !folder.isOfService(name)) {
             plan.problem(
-                    folder.path() + "/" + name + ".pem was not issued by \"hosts.sh deploy\", and its key may be that"
+                    folder.path() + "/" + name + ".pem was not issued by \"muster deploy\", and its key may be that"
                             + " of a person (expected: no such file); rename the manifest, or move that certificate and its key aside");
         }
     }

@@ -29,7 +29,7 @@ record ServiceRenewal(TlsDirectorySnapshot folder, List<Host> hosts) {
         return Optional.of(omitted)
                 .filter(text -> !text.isEmpty())
                 .map(text -> "no new certificate for " + text + ", because " + folder.path()
-                        + " has no note of such a deployment; repeat the last \"hosts.sh deploy\" with this directory and"
+                        + " has no note of such a deployment; repeat the last \"muster deploy\" with this directory and"
                         + " these names of hosts");
     }
 

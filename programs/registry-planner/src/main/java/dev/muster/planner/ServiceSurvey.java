@@ -58,9 +58,7 @@ final class ServiceSurvey {
             Host host = new Host(destination, facts);
             if (!ServiceState.isComplete(facts)) {
                 plan.problem(host + " " + Survey.failure(destination, facts)
-                        + (request.serviceOptions().program().equals("muster")
-                                ? "; to go on without it, add --skip " + host.name()
-                                : ""));
+                        + "; to go on without it, add --skip " + host.name());
             } else if (!host.isSeparate()) {
                 plan.problem(host + " has no keeper with separate users (expected: a host of \"hosts.sh setup\" or"
                         + " \"hosts.sh add --services\")");
@@ -88,7 +86,7 @@ final class ServiceSurvey {
         if (host.facts().text("manifest").equals("foreign")
                 || !host.inForce().stream().allMatch(Service.RELEASE.asMatchPredicate())) {
             plan.problem(host.host() + " has a unit " + service.name()
-                    + " that hosts.sh has not deployed (expected: none); give the manifest another name, or delete"
+                    + " that \"muster deploy\" has not installed (expected: none); give the manifest another name, or delete"
                     + " /etc/muster/keeper/" + service.name() + ".yaml there and run \"muster keeper apply --prune\"");
         }
     }

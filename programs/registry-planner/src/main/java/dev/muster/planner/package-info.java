@@ -34,7 +34,7 @@
  * <ul>
  *   <li>{@code hosts.sh}: {@code Planner}, and {@code SeparateLayout} for all that {@code setup} adds; a new step is a
  *       record in {@code dev.muster.planner.step} with a line in {@code dev.muster.hosts.StepExecutor}.
- *   <li>{@code hosts.sh deploy} and {@code rollback}: {@code ReleasePlanner}, {@code Switchover},
+ *   <li>{@code muster deploy} and {@code rollback}: {@code ReleasePlanner}, {@code Switchover},
  *       {@code RollbackTarget}, {@code Retention}; their steps are in {@code dev.muster.hosts.ReleaseSteps}.
  * </ul>
  */

@@ -19,9 +19,7 @@ final class ArgumentParserTest {
                 "add --services a,ops@b alpha --services c | hosts alpha | services a ops@b c",
                 "remove gamma alpha | hosts alpha | lost gamma",
                 "replace gamma delta alpha | hosts alpha delta | lost gamma",
-                "renew --drop-old --at-once alpha | command drop-old | at-once yes",
-                "deploy --keyspace ids* a.yaml ./a.jar alpha | hosts alpha | keyspaces ids*",
-                "rollback orders alpha --to 0123456789ab --dry-run | to 0123456789ab | dry-run yes"
+                "renew --drop-old --at-once alpha | command drop-old | at-once yes"
             })
     void commandLineBecomesFacts(String line, String fact, String otherFact) {
         assertThat(parse(line).orElseThrow().facts()).contains(fact, otherFact);
@@ -44,7 +42,9 @@ final class ArgumentParserTest {
                 "setup alpha --services ops@alpha | alpha: listed twice",
                 "up a b c d e f | up: 6 hosts (expected: 1 to 5)",
                 "add alpha | add: 1 hosts (expected: NEW HOST...)",
-                "deploy a.yaml alpha | deploy: no host"
+                "backup alpha | backup: no host",
+                "deploy a.yaml a.jar alpha | deploy: unknown command",
+                "up alpha --to 0123456789ab | --to: unknown option"
             })
     void wrongCommandLineIsRefused(String line, String message) {
         assertThatThrownBy(() -> parse(line))
@@ -56,7 +56,7 @@ final class ArgumentParserTest {
 
     @Test
     void helpMayFollowACommand() {
-        assertThat(parse("deploy --help")).isEmpty();
+        assertThat(parse("setup --help")).isEmpty();
     }
 
     private static Optional<Arguments> parse(String line) {

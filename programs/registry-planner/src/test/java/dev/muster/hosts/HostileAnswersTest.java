@@ -10,15 +10,18 @@ import dev.muster.hosts.request.ServiceChange;
 import dev.muster.hosts.ssh.Answer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -156,8 +159,8 @@ final class HostileAnswersTest {
                 "setup alpha",
                 "restart alpha --at-once",
                 "renew alpha",
-                "deploy FOLDER/orders.yaml FOLDER/orders.yaml delta epsilon",
-                "rollback orders delta epsilon"
+                "deploy",
+                "rollback"
             })
     void noOtherHostChangesBecauseOfThemAndNoKeyLeaves(String command) throws Exception {
         List<Sent> honest = run(command, UnaryOperator.identity(), true);
@@ -223,12 +226,9 @@ final class HostileAnswersTest {
         Terminal terminal = new Terminal(
                 new PrintStream(text, true, StandardCharsets.UTF_8),
                 new PrintStream(text, true, StandardCharsets.UTF_8));
-        List<String> words = List.of((command + " --tls FOLDER/tls")
-                .replace("FOLDER", folder.toString())
-                .split(" ", -1));
         try {
             new PlanRunner(
-                            ArgumentParser.parse(words, () -> {}).orElseThrow(),
+                            arguments(command, terminal),
                             terminal,
                             new Distribution(folder.resolve("muster-9")),
                             new HostCaller(transport, terminal),
@@ -241,6 +241,26 @@ final class HostileAnswersTest {
         }
         assertThat(text.toString(StandardCharsets.UTF_8)).doesNotContain("\u001b");
         return all;
+    }
+
+    private Arguments arguments(String command, Terminal terminal) throws IOException {
+        String tls = folder.resolve("tls").toString();
+        String manifest = folder.resolve("orders.yaml").toString();
+        ServiceArguments service =
+                new ServiceArguments(new ServiceTarget(manifest, List.of("delta", "epsilon"), List.of()), tls, false);
+        InputStream input = InputStream.nullInputStream();
+        return switch (command) {
+            case "deploy" ->
+                service.of(
+                        new ServiceCommand.Deploy(
+                                manifest, List.of(), Optional.empty(), Optional.empty(), Duration.ofMinutes(1), ""),
+                        input,
+                        terminal);
+            case "rollback" -> service.of(new ServiceCommand.Rollback(Optional.empty()), input, terminal);
+            default ->
+                ArgumentParser.parse(List.of((command + " --tls " + tls).split(" ", -1)), () -> {})
+                        .orElseThrow();
+        };
     }
 
     private static List<String> honestAnswer(String host, HostRequest request, Map<String, String> releases) {

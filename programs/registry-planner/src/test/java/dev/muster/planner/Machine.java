@@ -55,8 +55,11 @@ final class Machine {
     /** What the check of its units prints. */
     List<String> findings = List.of("checked yes");
 
-    /** The services that hosts.sh has deployed, or has begun to. */
+    /** The services that are deployed, or whose deployment has begun. */
     final Map<String, DeployedService> services = new TreeMap<>();
+
+    /** The version of its node. */
+    String version = "9";
 
     Host.State state = Host.State.NONE;
     /** Whether the node will open its ports soon. Otherwise one that is starting hangs. */
@@ -124,6 +127,7 @@ final class Machine {
         all.forEach(each -> facts.add("address-of-" + each.name + " " + each.address));
         if (!node.isEmpty()) {
             facts.add("node " + node);
+            facts.add("uses muster-" + version);
         }
         peers.forEach(member -> facts.add("member " + member));
         former.forEach(member -> facts.add("former " + member));

@@ -379,7 +379,7 @@ final class ReleasesTest {
         site.keys = new Keys();
         assertThat(site.succeeds("renew alpha beta gamma --authority").text())
                 .contains("no new certificate for orders");
-        assertThat(site.refuses("renew alpha beta gamma --drop-old")).contains("hosts.sh deploy");
+        assertThat(site.refuses("renew alpha beta gamma --drop-old")).contains("muster deploy");
 
         assertThat(site.succeeds(deploy(1)).steps("issue", "ask_deploy")).containsExactly("issue orders");
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The plans of {@code restart}. */
 final class RestartPlannerTest {
@@ -33,6 +35,54 @@ final class RestartPlannerTest {
 
         assertThat(site.ends(5, RESTART).restarts()).isEmpty();
         assertThat(site.succeeds(RESTART + " --at-once").restarts()).containsExactly("restart alpha,beta,gamma");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "0.7.0 | 6 | n2 runs 0.7.0",
+                "unknown | 6 | n2 runs an unknown release",
+                "0.8.0 | 5 | feature level 5 is active",
+                "0.8.0 | 0 | no node reports its feature level"
+            })
+    void olderClusterIsOnlyRestartedAtOnce(String version, int level, String cause) {
+        site.host("beta").version = version;
+        site.featureLevel = level;
+
+        assertThat(site.refuses(RESTART)).contains(cause, "upgrade to 0.8.0 first", "muster upgrade finish", "--at-once");
+        assertThat(site.refuses("add delta alpha beta gamma --insecure")).contains(cause, RESTART + " --at-once");
+        assertThat(site.refuses("setup alpha beta gamma --insecure")).contains(cause, "add --at-once");
+        assertThat(site.succeeds(RESTART + " --at-once").restarts()).containsExactly("restart alpha,beta,gamma");
+    }
+
+    @Test
+    void previousAndLaterReleasesAreRestartedInTurn() {
+        site.host("alpha").version = "0.8.0";
+        site.host("beta").version = "0.10.0";
+        assertThat(site.succeeds(RESTART).restarts()).hasSize(3);
+    }
+
+    @Test
+    void silentNodesAreNotTakenForNewOnes() {
+        site.tellsVersions = false;
+        assertThat(site.refuses(RESTART)).contains("no node reports its feature level");
+
+        site.tellsVersions = true;
+        site.host("beta").version = "0.7.0";
+        site.host("beta").state = Host.State.STARTING;
+        assertThat(site.refuses(RESTART)).contains("n2 runs 0.7.0");
+    }
+
+    @Test
+    void olderNodesNeedNoOptionIfTheyAreStoppedOrAlone() {
+        site.succeeds("remove gamma alpha beta");
+        site.featureLevel = 1;
+        site.installed().forEach(Machine::stop);
+        assertThat(site.succeeds("restart alpha beta").restarts()).containsExactly("restart_idle alpha,beta");
+
+        site.succeeds("remove beta alpha");
+        assertThat(site.succeeds("restart alpha").restarts()).containsExactly("restart alpha");
     }
 
     @Test

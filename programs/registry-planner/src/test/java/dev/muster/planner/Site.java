@@ -53,6 +53,9 @@ final class Site {
     boolean confirmsDeletion;
     /** Whether hosts can ask the nodes for their status. */
     boolean canAsk = true;
+
+    boolean tellsVersions = true;
+    int featureLevel = 6;
     /** The number of changes after which the script is killed. */
     int changesLeft = Integer.MAX_VALUE;
     /** Runs before each step. */
@@ -135,7 +138,8 @@ final class Site {
     String refuses(String command) {
         Result result = ends(PlanBuilder.REFUSED, command);
         assertThat(result.steps())
-                .isEqualTo(result.steps("ask_services", "service", "lock", "ask_releases", "ask_check", "say", "fail"));
+                .isEqualTo(result.steps(
+                        "ask_services", "ask_versions", "service", "lock", "ask_releases", "ask_check", "say", "fail"));
         assertThat(result.text()).endsWith("nothing was started or stopped\n");
         return result.text();
     }
@@ -327,6 +331,7 @@ final class Site {
                     throw new Exit(Integer.parseInt(words.get(0)));
                 }
                 case "ask_serving" -> step.hosts().forEach(host -> answer(AnswerTopic.SERVING, host, serving()));
+                case "ask_versions" -> step.hosts().forEach(host -> answer(AnswerTopic.VERSIONS, host, versions()));
                 case "ask_order" -> answer(AnswerTopic.ORDER, step.hosts().get(0), serving());
                 case "ask_lost" ->
                     answer(AnswerTopic.LOST, step.hosts().get(0), hosts.get(0).survey(machines.values()));
@@ -538,6 +543,14 @@ final class Site {
             each(
                     hosts.stream().filter(host -> host.error.isEmpty()).toList(),
                     host -> change.accept(host.service(request.service().name())));
+        }
+
+        private Facts versions() {
+            List<String> reports = installed().stream()
+                    .filter(machine -> machine.error.isEmpty() && machine.state == Host.State.LISTENING)
+                    .map(machine -> "runs " + machine.node + " " + featureLevel + " " + machine.version)
+                    .toList();
+            return new Facts(tellsVersions ? reports : List.of("error no JDK"));
         }
 
         /** The first node leads. */

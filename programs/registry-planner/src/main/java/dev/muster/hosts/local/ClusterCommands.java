@@ -11,6 +11,8 @@ import java.util.List;
 /** Asks or changes the cluster from this host, which reaches the nodes even if the operator's machine does not. */
 public record ClusterCommands(LocalHost host) {
     private static final int UNAVAILABLE = 2;
+    private static final int VERSION_COLUMN = 15;
+    private static final int LEVEL_COLUMN = 17;
 
     /** Prints {@code muster status}, and ends with its exit code. */
     public void status() throws IOException {
@@ -29,7 +31,25 @@ public record ClusterCommands(LocalHost host) {
 
     /** Reports each serving node as a fact {@code serves}, the leader last. Fails if this host cannot ask the nodes. */
     public void serving(String endpoints) throws IOException {
-        // Falls back to the release that the host uses, because a dry run has not installed the new one.
+        statusRows(endpoints).stream()
+                .filter(cells -> cells.size() > 5 && cells.get(5).equals("yes"))
+                .sorted(Comparator.comparing(
+                        (List<String> cells) -> cells.get(2).equals("leader")))
+                .forEach(cells -> host.reply().fact("serves", cells.get(0)));
+    }
+
+    /** Reports each node that answers as {@code runs NODE LEVEL VERSION}. The level is 0 if the program on this host prints none. */
+    public void versions(String endpoints) throws IOException {
+        for (List<String> cells : statusRows(endpoints)) {
+            if (cells.size() > VERSION_COLUMN && !cells.get(VERSION_COLUMN).isEmpty()) {
+                String level = cells.size() > LEVEL_COLUMN ? cells.get(LEVEL_COLUMN) : "0";
+                host.reply().fact("runs", cells.get(0) + " " + level + " " + cells.get(VERSION_COLUMN));
+            }
+        }
+    }
+
+    private List<List<String>> statusRows(String endpoints) throws IOException {
+        // Falls back to the release that the host uses, because the new one may not be installed yet.
         LocalHost installed =
                 Files.exists(host.installation().programs()) ? host : new LocalHost(host.system(), "", host.reply());
         Command.Result status = installed
@@ -40,11 +60,7 @@ public record ClusterCommands(LocalHost host) {
         if (status.code() != 0 && status.lines().isEmpty()) {
             throw new RequestFailure(status.code(), "");
         }
-        status.rows().stream()
-                .filter(cells -> cells.size() > 5 && cells.get(5).equals("yes"))
-                .sorted(Comparator.comparing(
-                        (List<String> cells) -> cells.get(2).equals("leader")))
-                .forEach(cells -> host.reply().fact("serves", cells.get(0)));
+        return status.rows();
     }
 
     /** Runs a command of {@code muster} as the operator. */
@@ -55,8 +71,7 @@ public record ClusterCommands(LocalHost host) {
     }
 
     /**
-     * Grants the keeper role to the certificate that all keepers share, unless that certificate is admitted already. Fails, and says what
-     * to do, at feature level 1, which has no roles.
+     * Grants the keeper role to the certificate that all keepers share, unless that certificate is admitted already.
      */
     public void admitKeepers(PemFiles operator, String endpoints) throws IOException {
         try (OperatorSession session = new OperatorSession(host, operator)) {

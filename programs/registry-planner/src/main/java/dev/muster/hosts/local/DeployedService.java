@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A service of {@code hosts.sh deploy} on this host: its user, its directories and its certificate. */
+/** A service of {@code muster deploy} on this host: its user, its directories and its certificate. */
 public record DeployedService(LocalHost host, String name) {
     /** The name of the state file that lists the keyspaces that the service may use. */
     static final String KEYSPACES = "keyspaces";

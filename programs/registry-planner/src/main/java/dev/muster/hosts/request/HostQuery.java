@@ -71,6 +71,13 @@ public sealed interface HostQuery extends HostRequest {
         }
     }
 
+    record ListVersions(String endpoints) implements HostQuery {
+        @Override
+        public void run(RequestContext context) throws IOException {
+            context.host().cluster().versions(endpoints);
+        }
+    }
+
     record Explain() implements HostQuery {
         @Override
         public void run(RequestContext context) throws IOException {

@@ -8,6 +8,9 @@ public sealed interface Question extends Step {
     /** Asks each host which of the nodes at these endpoints serve. */
     record AskServing(String endpoints) implements Question {}
 
+    /** Asks each host for the releases and feature levels of the nodes at these endpoints. */
+    record AskVersions(String endpoints) implements Question {}
+
     /** Asks one host after the other which nodes serve and which one leads, until one knows. */
     record AskOrder() implements Question {}
 
