@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Manages who may use the registry. Requires {@link Permission#OPERATE} and feature level 2.
+ * Manages who may use the registry. Requires {@link Permission#OPERATE}.
  *
  * <p>A caller without credentials is the principal {@link #ANONYMOUS}. A cluster is open until this principal exists: every
  * caller may do everything. {@code setPrincipal(ANONYMOUS, List.of())} restricts access to principals with a role.
@@ -30,11 +30,9 @@ public interface AccessAdmin {
 
     /**
      * Returns the certificates and tokens of clients that expire within 30 days. Without {@link Permission#OPERATE} it returns only
-     * their number. Needs nodes of release 0.7.0, but no feature level.
+     * their number.
      */
-    default ExpiringCredentials expiring() {
-        throw new UnsupportedOperationException("this implementation of AccessAdmin cannot list expiring credentials");
-    }
+    ExpiringCredentials expiring();
 
     /** Creates a role or replaces its rules. */
     void setRole(AccessRole role);
@@ -72,7 +70,5 @@ public interface AccessAdmin {
      *
      * @return the principal that the token has identified; empty if the token is unknown or already revoked
      */
-    default Optional<String> revokeToken(String token) {
-        throw new UnsupportedOperationException("this implementation of AccessAdmin cannot find a token");
-    }
+    Optional<String> revokeToken(String token);
 }

@@ -7,7 +7,7 @@ import java.util.Optional;
  * Describes how recent a backup must be to contain every change that a restore must not undo, as one node knows it. Immutable.
  *
  * @param keyspaces the need for changes of keyspaces and of the feature level; it also has the position of the node
- * @param access the need for changes of access; empty if the node does not tell, like those of release 0.7.0
+ * @param access the need for changes of access; empty if the node does not tell
  * @param temporary whether the node deletes its data when it stops, as in development mode, so that it needs no backup
  */
 public record BackupNeeds(BackupNeed keyspaces, Optional<Access> access, boolean temporary) {

@@ -19,7 +19,7 @@ public sealed interface Change {
 
     /**
      * Registers an instance only if none with the same key is registered. Otherwise the registry refuses the change with {@link
-     * MusterException.Reason#CONFLICT}. Needs feature level 3.
+     * MusterException.Reason#CONFLICT}.
      *
      * @throws IllegalArgumentException if the weight is 0
      */

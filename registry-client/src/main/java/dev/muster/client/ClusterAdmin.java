@@ -39,7 +39,7 @@ public interface ClusterAdmin {
 
     /**
      * Returns how recent a backup must be to contain every change of keyspaces and of the feature level, as known to any one node. Needs
-     * no permission. Empty if the node does not report this, like nodes of release 0.6.0.
+     * no permission. Empty if the node does not report this.
      */
     default Optional<BackupNeed> backupNeed() {
         return Optional.empty();
@@ -73,17 +73,13 @@ public interface ClusterAdmin {
      * @throws MusterException with {@link MusterException.Reason#CONFLICT} if the members that answer would not be a
      *     majority afterwards; with fate {@link MusterException.Fate#UNKNOWN} the call may have taken effect
      */
-    default JoinStep addMember(String node) {
-        throw new UnsupportedOperationException("this implementation of ClusterAdmin cannot add a member");
-    }
+    JoinStep addMember(String node);
 
     /**
      * Like {@link #addMember}, but the member {@code replaced} leaves the cluster in the same step in which the node
      * joins.
      */
-    default JoinStep replaceMember(String replaced, String node) {
-        throw new UnsupportedOperationException("this implementation of ClusterAdmin cannot replace a member");
-    }
+    JoinStep replaceMember(String replaced, String node);
 
     /**
      * Removes a member, whether it runs or is lost. Returns when the other members continue without it, and immediately
@@ -92,9 +88,7 @@ public interface ClusterAdmin {
      * @throws MusterException with {@link MusterException.Reason#CONFLICT} if the members that answer would not be a
      *     majority afterwards; with fate {@link MusterException.Fate#UNKNOWN} the call may have taken effect
      */
-    default void removeMember(String node) {
-        throw new UnsupportedOperationException("this implementation of ClusterAdmin cannot remove a member");
-    }
+    void removeMember(String node);
 
     /** Transfers leadership to any other node, and returns the name of the new leader when it leads. */
     default String transferLeadership() {
@@ -115,54 +109,38 @@ public interface ClusterAdmin {
      * @throws MusterException with {@link MusterException.Reason#UNSUPPORTED} unless every member answers and supports
      *     the level; with fate {@link MusterException.Fate#UNKNOWN} the level may have been raised
      */
-    default int finishUpgrade() {
-        throw new UnsupportedOperationException("this implementation of ClusterAdmin cannot finish an upgrade");
-    }
+    int finishUpgrade();
 
-    /** Returns the memory quota, its use, and the largest services. Needs nodes of release 0.5.0. */
-    default MemoryQuota quota() {
-        throw new UnsupportedOperationException("this implementation of ClusterAdmin has no quota");
-    }
+    /** Returns the memory quota, its use, and the largest services. */
+    MemoryQuota quota();
 
     /**
      * Sets the memory quota, and returns it.
      *
      * @param bytes from 1 MiB to a third of the smallest heap of the members; 0 for the default, a quarter of that heap
-     * @throws MusterException with {@link MusterException.Reason#UNSUPPORTED} below feature level 5
      */
-    default MemoryQuota setQuota(long bytes) {
-        throw new UnsupportedOperationException("this implementation of ClusterAdmin has no quota");
-    }
+    MemoryQuota setQuota(long bytes);
 
     /** Returns the memory quota with its use by kind, namespace and principal. */
-    default MemoryUse memoryUse() {
-        throw new UnsupportedOperationException("this implementation of ClusterAdmin has no quota");
-    }
+    MemoryUse memoryUse();
 
     /**
      * Limits the memory of the instances of a namespace, and returns how many bytes they take now.
      *
      * @param bytes at least 64 KiB; 0 removes the quota of the namespace
-     * @throws MusterException with {@link MusterException.Reason#UNSUPPORTED} below feature level 6
      */
-    default long setNamespaceQuota(String namespace, long bytes) {
-        throw new UnsupportedOperationException("this implementation of ClusterAdmin has no quota");
-    }
+    long setNamespaceQuota(String namespace, long bytes);
 
-    /** Lists the leases of all callers, the oldest first. The stream reads one page at a time. Needs nodes of release 0.6.0. */
-    default Stream<LeaseStatus> leases() {
-        throw new UnsupportedOperationException("this implementation of ClusterAdmin cannot list leases");
-    }
+    /** Lists the leases of all callers, the oldest first. The stream reads one page at a time. */
+    Stream<LeaseStatus> leases();
 
     /**
-     * Renews a lease once, also that of a session of another process. Needs nodes of release 0.4.0.
+     * Renews a lease once, also that of a session of another process.
      *
      * @return the number of instances under the lease; empty if the lease has ended
      * @throws MusterException with {@link MusterException.Reason#LEASE_UNKNOWN} if the lease belongs to another principal
      */
-    default OptionalInt renewLease(long lease) {
-        throw new UnsupportedOperationException("this implementation of ClusterAdmin cannot renew a lease");
-    }
+    OptionalInt renewLease(long lease);
 
     /**
      * Makes the node at an endpoint write a snapshot. Returns when the snapshot is durable and the node has read it

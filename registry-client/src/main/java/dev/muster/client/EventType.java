@@ -71,8 +71,7 @@ public enum EventType {
     KEEPER_BACK,
     /**
      * A type that has no constant here; {@link RegistryEvent#kind()} contains its name. A query for {@code UNKNOWN} selects only those
-     * types without a constant that this release of the client knows. The only such type is {@code KEYSPACE_CHANGED}, which needs nodes
-     * of release 0.6.0.
+     * types without a constant that this release of the client knows. The only such type is {@code KEYSPACE_CHANGED}.
      */
     UNKNOWN,
     /** Somebody acknowledged the loss of an instance, so it no longer counts as a loss. */

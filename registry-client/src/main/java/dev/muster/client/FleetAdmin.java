@@ -10,8 +10,7 @@ import java.util.Optional;
  * for example by a crash, and has not returned. Results cover the services that the caller may read, except for those that represent
  * locks.
  *
- * <p>All methods block, and throw a {@link MusterException} if they fail. Its reason is {@code UNSUPPORTED} at a node of release 0.3.0 or
- * older. Thread-safe.
+ * <p>All methods block, and throw a {@link MusterException} if they fail. Thread-safe.
  */
 public interface FleetAdmin {
     /** Returns the services, the worst first. Includes those that have lost all instances. An empty namespace means all. */
@@ -30,7 +29,7 @@ public interface FleetAdmin {
     int countLosses(String namespace, Consistency consistency);
 
     /**
-     * Acknowledges losses, so that they no longer count against the health of their service and host. Needs feature level 4. It is not
+     * Acknowledges losses, so that they no longer count against the health of their service and host. It is not
      * atomic, and safe to repeat after a failure.
      *
      * @param seen the position of the report with these losses; instances that have returned since, or were lost again, are skipped
@@ -102,20 +101,7 @@ public interface FleetAdmin {
             int failingChecks,
             int idleChecks,
             int zeroWeight,
-            int inMaintenance) {
-        /** Creates the counts for a service or a host that has no instance in maintenance. */
-        public Health(
-                Condition condition,
-                int instances,
-                int serving,
-                int held,
-                int lost,
-                int failingChecks,
-                int idleChecks,
-                int zeroWeight) {
-            this(condition, instances, serving, held, lost, failingChecks, idleChecks, zeroWeight, 0);
-        }
-    }
+            int inMaintenance) {}
 
     /**
      * A summary of the versions or the zones that occur among some instances.

@@ -8,8 +8,7 @@ import java.util.Optional;
 /**
  * Shows what should run and what is wrong. Results cover what the caller may read.
  *
- * <p>All methods block, and throw a {@link MusterException} if they fail. Its reason is {@code UNSUPPORTED} at a node of release 0.7.0 or
- * older. Thread-safe.
+ * <p>All methods block, and throw a {@link MusterException} if they fail. Thread-safe.
  */
 public interface HealthAdmin {
     /** Returns the open problems. */

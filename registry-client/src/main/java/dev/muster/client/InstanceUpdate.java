@@ -51,7 +51,7 @@ public final class InstanceUpdate {
     }
 
     /**
-     * Like {@code status(DRAINING)}, but the registry always treats it as a deliberate drain by the caller. Needs feature level 5.
+     * Like {@code status(DRAINING)}, but the registry always treats it as a deliberate drain by the caller.
      *
      * <p>A plain {@code status(DRAINING)} is ambiguous in two cases. If the update also has metadata and an
      * {@linkplain Change.Update expected revision}, the registry may assume that the caller only writes back the {@code DRAINING} that it
@@ -72,7 +72,7 @@ public final class InstanceUpdate {
     }
 
     /**
-     * Returns a copy that also replaces the metadata. From feature level 5 on, entries that begin with {@code muster.}, such as a check,
+     * Returns a copy that also replaces the metadata. Entries that begin with {@code muster.}, such as a check,
      * stay unless the update has an {@linkplain Change.Update expected revision}; {@link #removeMetadata} removes them.
      */
     public InstanceUpdate metadata(Map<String, String> all) {
@@ -81,7 +81,7 @@ public final class InstanceUpdate {
 
     /**
      * Returns a copy that also removes the metadata entries with these keys, also those that begin with {@code muster.}. Keys that the
-     * instance does not have are ignored. Removing {@code muster.check} also removes the result of that check. Needs feature level 5. The
+     * instance does not have are ignored. Removing {@code muster.check} also removes the result of that check. The
      * registry accepts up to 64 keys, and none that the same update sets.
      */
     public InstanceUpdate removeMetadata(String... keys) {

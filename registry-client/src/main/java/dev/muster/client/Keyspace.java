@@ -66,9 +66,7 @@ public interface Keyspace extends AutoCloseable {
      *
      * @throws MusterException like {@link #next()}
      */
-    default Key next(Duration timeout) {
-        throw new UnsupportedOperationException("this implementation of Keyspace has no timeouts");
-    }
+    Key next(Duration timeout);
 
     /**
      * Returns a unique number as a {@code long}, for keyspaces of up to 63 bits. Blocks and throws like {@link #next}.

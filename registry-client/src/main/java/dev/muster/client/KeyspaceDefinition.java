@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A {@link KeyspaceSpec} with a rate, a share, or both. Requires feature level 6. Immutable: each method that takes a
+ * A {@link KeyspaceSpec} with a rate, a share, or both. Immutable: each method that takes a
  * value returns a modified copy. The registry checks the values.
  */
 public final class KeyspaceDefinition {

@@ -12,7 +12,7 @@ import java.util.Optional;
  * no room for the epoch; a restore closes it, unless it has a {@link #rate}.
  *
  * @param name 1 to 128 characters of a-z, 0-9, '.', '_' and '-'
- * @param width the size of the numbers in bits, 31 (below feature level 6: 32) to 128
+ * @param width the size of the numbers in bits, 31 to 128
  * @param start the first number
  * @param max the last number; empty for the highest possible
  */

@@ -24,9 +24,7 @@ public interface Keyspaces {
      * Creates a keyspace with a rate or a share, like {@link #create(KeyspaceSpec)}. An existing keyspace must have at
      * least this rate.
      */
-    default KeyspaceDetails create(KeyspaceDefinition definition) {
-        throw new UnsupportedOperationException("this implementation of Keyspaces has no rates and shares");
-    }
+    KeyspaceDetails create(KeyspaceDefinition definition);
 
     /**
      * Resumes a keyspace that is closed or retired. Older backups lack this change; see {@link BackupNeed}.
@@ -42,36 +40,28 @@ public interface Keyspaces {
 
     /**
      * Skips all numbers below {@code to}. Clients keep the numbers that they have. Older backups lack this change; see
-     * {@link BackupNeed}. Safe to repeat; requires feature level 6.
+     * {@link BackupNeed}. Safe to repeat.
      */
-    default KeyspaceDetails advance(String name, Key to) {
-        throw new UnsupportedOperationException("this implementation of Keyspaces cannot advance");
-    }
+    KeyspaceDetails advance(String name, Key to);
 
     /**
      * Changes the maximum, or adds or raises the rate. Older backups lack this change; see {@link BackupNeed}. Safe
-     * to repeat; requires feature level 6.
+     * to repeat.
      */
-    default KeyspaceDetails update(String name, KeyspaceUpdate update) {
-        throw new UnsupportedOperationException("this implementation of Keyspaces cannot update");
-    }
+    KeyspaceDetails update(String name, KeyspaceUpdate update);
 
     /**
      * Closes a keyspace, and removes it from the list. The registry keeps the high-water mark, so that the name never
-     * issues a number again that it has issued. Safe to repeat; requires feature level 6.
+     * issues a number again that it has issued. Safe to repeat.
      */
-    default KeyspaceDetails retire(String name) {
-        throw new UnsupportedOperationException("this implementation of Keyspaces cannot retire");
-    }
+    KeyspaceDetails retire(String name);
 
     /**
      * Lets new keyspaces begin open again. After a restore, new keyspaces of fewer than 96 bits begin closed, because
      * they may have issued numbers after the backup. First create and {@link #resume} each keyspace that the backup
-     * lacks. Safe to repeat; requires feature level 6.
+     * lacks. Safe to repeat.
      */
-    default void allowNew() {
-        throw new UnsupportedOperationException("this implementation of Keyspaces closes no new keyspaces");
-    }
+    void allowNew();
 
     /** Returns all keyspaces that are not retired, ordered by name. */
     List<KeyspaceInfo> list();
@@ -82,18 +72,14 @@ public interface Keyspaces {
     }
 
     /** Like {@link #overview()}. With {@link Consistency#LOCAL}, the call also works without a majority. */
-    default KeyspaceOverview overview(Consistency consistency) {
-        throw new UnsupportedOperationException("this implementation of Keyspaces has no details");
-    }
+    KeyspaceOverview overview(Consistency consistency);
 
     /**
      * Returns one keyspace, also a retired one.
      *
      * @throws MusterException with {@link MusterException.Reason#NOT_FOUND} if the keyspace does not exist
      */
-    default KeyspaceDetails details(String name) {
-        throw new UnsupportedOperationException("this implementation of Keyspaces has no details");
-    }
+    KeyspaceDetails details(String name);
 
     /** Returns the ledger of a keyspace: the status of all numbers that were issued. */
     default KeyLedger ledger(String name) {

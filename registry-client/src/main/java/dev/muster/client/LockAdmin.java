@@ -18,8 +18,7 @@ public interface LockAdmin {
      * @param now grants the lock again at once, which is safe only if the holder has stopped
      * @return the longest time until the lock is granted again, unless the leader changes
      * @throws IllegalArgumentException if the name does not follow the rules for names of services
-     * @throws MusterException with the reason {@code NOT_FOUND} if the lock is free. Below feature level 4 the registry cannot wait
-     *     for the holder, so the reason is {@code UNSUPPORTED} there unless {@code now} is set
+     * @throws MusterException with the reason {@code NOT_FOUND} if the lock is free
      */
     Duration revoke(String name, boolean now);
 }

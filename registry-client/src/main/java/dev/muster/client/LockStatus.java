@@ -17,8 +17,8 @@ import java.util.OptionalInt;
  * @param kept whether the lock is held for a fixed time instead of being renewed, see {@link MusterLock#keepFor}; false if
  *     {@code remainingTime} is empty
  * @param remainingTime the time until the lock expires without a renewal; empty if the holder acquired the lock by registering the
- *     instance that represents it, as all holders do below feature level 4
- * @param waiters the number of contenders in the queue; empty below feature level 4, which has no queue
+ *     instance that represents it
+ * @param waiters the number of contenders in the queue
  */
 public record LockStatus(
         String name,

@@ -39,34 +39,9 @@ public record LookupQuery(
         Objects.requireNonNull(selector, "selector");
     }
 
-    /** Creates a query without a selector. */
-    public LookupQuery(
-            String namespace,
-            String service,
-            String id,
-            boolean notServing,
-            Consistency consistency,
-            long minRevision,
-            Optional<Moment> moment,
-            Optional<Duration> timeout) {
-        this(namespace, service, id, notServing, consistency, minRevision, moment, timeout, "");
-    }
-
-    /** Creates a query without a timeout of its own. */
-    public LookupQuery(
-            String namespace,
-            String service,
-            String id,
-            boolean notServing,
-            Consistency consistency,
-            long minRevision,
-            Optional<Moment> moment) {
-        this(namespace, service, id, notServing, consistency, minRevision, moment, Optional.empty());
-    }
-
     /** Selects all serving instances of a service in the client's default namespace, linearizable. */
     public static LookupQuery of(String service) {
-        return new LookupQuery("", service, "", false, Consistency.LINEARIZABLE, 0, Optional.empty());
+        return new LookupQuery("", service, "", false, Consistency.LINEARIZABLE, 0, Optional.empty(), Optional.empty(), "");
     }
 
     /** Returns a copy for another namespace. */
@@ -87,9 +62,7 @@ public record LookupQuery(
      * or value, a backslash precedes each comma, equals sign, exclamation mark, space and backslash. {@code version==VALUE},
      * {@code version!==VALUE}, {@code zone==VALUE} and {@code zone!==VALUE} test those fields of an instance.
      *
-     * <p>The lookup fails with {@link MusterException.Reason#INVALID} if the selector is invalid, or if the query has an id. Nodes before
-     * release 0.5.0 return all instances, and the client selects; {@link LookupResult#held} is then an upper bound. The same
-     * holds for version and zone with nodes of 0.5.0.
+     * <p>The lookup fails with {@link MusterException.Reason#INVALID} if the selector is invalid, or if the query has an id.
      */
     public LookupQuery selector(String newSelector) {
         return new LookupQuery(

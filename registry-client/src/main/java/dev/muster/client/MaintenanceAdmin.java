@@ -12,8 +12,7 @@ import java.util.Map;
  * <p>To start or end maintenance of a host, the caller needs {@link Permission#OPERATE}; for a service or an instance,
  * {@link Permission#REGISTER} on the service. Counts and lists cover the services that the caller may read.
  *
- * <p>All methods block, and throw a {@link MusterException} if they fail. Its reason is {@code UNSUPPORTED} if the cluster cannot have
- * maintenance yet, which needs feature level 5. A start or end of very many instances waits beyond the request timeout while the registry
+ * <p>All methods block, and throw a {@link MusterException} if they fail. A start or end of very many instances waits beyond the request timeout while the registry
  * works on it. Thread-safe.
  *
  * <p>{@link Listing#inMaintenance} marks a covered instance, and {@link Listing#statusWithoutMaintenance} returns the
@@ -43,9 +42,7 @@ public interface MaintenanceAdmin {
      *     {@code maxWait}, or at once if the service is {@linkplain Assessment#tooSmall too small}. Likewise if an
      *     {@linkplain MaintenanceRequest#exclusive(boolean) exclusive} request would replace maintenance that has another reason
      */
-    default Maintenance start(MaintenanceRequest request) {
-        throw new UnsupportedOperationException("this implementation of MaintenanceAdmin has no conditions");
-    }
+    Maintenance start(MaintenanceRequest request);
 
     /**
      * Ends maintenance. Returns when each instance has its own status again, unless other maintenance covers it.
@@ -67,20 +64,16 @@ public interface MaintenanceAdmin {
      * Returns, for each host name in maintenance, the other names (aliases) of that host that the same maintenance covers. Ending the
      * maintenance for one name ends it for all. Read linearizably.
      */
-    default Map<String, List<String>> aliases() {
-        throw new UnsupportedOperationException("this implementation of MaintenanceAdmin has no aliases");
-    }
+    Map<String, List<String>> aliases();
 
     /** Returns what {@link #start} would do now. Changes nothing. */
     Preview preview(MaintenanceScope scope);
 
     /**
      * Like {@link #preview}, but also considers the request's host aliases and its minimum of serving instances
-     * ({@link MaintenanceRequest#keep(int)}). Nodes before release 0.6.0 ignore both.
+     * ({@link MaintenanceRequest#keep(int)}).
      */
-    default Assessment assess(MaintenanceRequest request) {
-        throw new UnsupportedOperationException("this implementation of MaintenanceAdmin has no conditions");
-    }
+    Assessment assess(MaintenanceRequest request);
 
     /**
      * The expected result of a request.

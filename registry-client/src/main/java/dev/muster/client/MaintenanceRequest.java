@@ -7,8 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A start of maintenance with its conditions, for {@link MaintenanceAdmin#start(MaintenanceRequest)}. All but scope, reason and duration
- * need feature level 6. Immutable.
+ * A start of maintenance with its conditions, for {@link MaintenanceAdmin#start(MaintenanceRequest)}. Immutable.
  */
 public final class MaintenanceRequest {
 

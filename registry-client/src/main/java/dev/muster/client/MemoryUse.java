@@ -4,7 +4,7 @@ package dev.muster.client;
 import java.util.List;
 
 /**
- * What fills the memory quota. If the leader runs release 0.5.0, all lists of this record are empty, even {@code kinds}. Immutable.
+ * What fills the memory quota. Immutable.
  *
  * @param quota the quota, its use and the largest services
  * @param kinds the memory use by kind of data, the largest first

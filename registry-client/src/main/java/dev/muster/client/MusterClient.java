@@ -159,12 +159,9 @@ public interface MusterClient extends AutoCloseable {
      * Explains why the lookup of a query returns each instance or omits it. Former instances are known as long as the nodes
      * retain their events.
      *
-     * @throws MusterException as {@link #lookup(LookupQuery)}; with {@link MusterException.Reason#UNSUPPORTED} if the node runs
-     *     release 0.2.0 or an older one
+     * @throws MusterException as {@link #lookup(LookupQuery)}
      */
-    default Explanations explain(LookupQuery query) {
-        throw new UnsupportedOperationException("this implementation of MusterClient cannot explain lookups");
-    }
+    Explanations explain(LookupQuery query);
 
     /** Returns a view of a service in the client's default namespace; see {@link #view(String, String)}. */
     default ServiceView view(String service) {
@@ -249,7 +246,7 @@ public interface MusterClient extends AutoCloseable {
      * process: an instance registered this way has no lease and stays listed until it is deregistered.
      *
      * <p>The client retries with an idempotency key until the request timeout, so the change survives a failover and is
-     * executed at most once. Below feature level 6, the client retries only an attempt that was certainly not executed.
+     * executed at most once.
      *
      * <p>Like a write in the session, the write moves from a silent node to another one after about a second, and follows a new leader at
      * once. It still ends with {@code UNKNOWN_OUTCOME} if an attempt got no response, and one of these applies:
@@ -277,14 +274,10 @@ public interface MusterClient extends AutoCloseable {
      * Executes 1 to 128 changes of at most 64 KiB outside the session, under one revision: either all or none. Each change must
      * concern a different instance. Otherwise like {@link #writeDirect(Change)}.
      */
-    default WriteResult writeAllDirect(List<Change> changes) {
-        throw new UnsupportedOperationException("this implementation of MusterClient has no direct batches");
-    }
+    WriteResult writeAllDirect(List<Change> changes);
 
     /** Asynchronous form of {@link #writeAllDirect(List)}. */
-    default CompletableFuture<WriteResult> writeAllDirectAsync(List<Change> changes) {
-        throw new UnsupportedOperationException("this implementation of MusterClient has no direct batches");
-    }
+    CompletableFuture<WriteResult> writeAllDirectAsync(List<Change> changes);
 
     /**
      * Returns a keyspace, a sequence of numbers that are unique across all processes. Returns immediately, and returns
@@ -295,14 +288,12 @@ public interface MusterClient extends AutoCloseable {
 
     /**
      * Like {@link #keyspace(String)}, but the client holds a reserve of numbers for this duration, whether or not the keyspace has a
-     * rate. Calls with the same name and duration share one reserve. Below feature level 6 the client logs a warning and keeps none.
+     * rate. Calls with the same name and duration share one reserve.
      *
      * @param reserve how long the numbers in this process should last at the measured use, up to 24 hours; with zero,
      *     each number needs a request, and only failed requests leave gaps
      */
-    default Keyspace keyspace(String name, Duration reserve) {
-        throw new UnsupportedOperationException("this implementation of MusterClient has no reserves");
-    }
+    Keyspace keyspace(String name, Duration reserve);
 
     /** Returns the sorted names of the keyspaces that this client has returned and that are still open. */
     default List<String> keyspacesInUse() {
@@ -324,9 +315,9 @@ public interface MusterClient extends AutoCloseable {
     }
 
     /**
-     * Acquires a lock, which only one process can hold at a time. Two calls in the same process compete like two processes. From feature
-     * level 4 on, waiters get it in the order of their arrival. Locks ignore the namespace of the client: the caller needs the permission
-     * REGISTER for the name in the namespace {@code locks}, and below feature level 4 also READ.
+     * Acquires a lock, which only one process can hold at a time. Two calls in the same process compete like two processes.
+     * Waiters get it in the order of their arrival. Locks ignore the namespace of the client: the caller needs the permission
+     * REGISTER for the name in the namespace {@code locks}.
      *
      * <p>Read {@link MusterLock} before you protect anything with a lock. A call that throws holds nothing. If the lock arrives
      * together with an interrupt, the call returns it, and the thread stays interrupted.
@@ -337,46 +328,32 @@ public interface MusterClient extends AutoCloseable {
      * @throws MusterException if another process still holds the lock after the wait ({@link MusterException.Reason#CONFLICT}), if
      *     the registry refuses the request, or if no node can answer within the request timeout and up to 3 s after the wait
      */
-    default MusterLock lock(LockRequest request) {
-        throw new UnsupportedOperationException("this implementation of MusterClient has no locks");
-    }
+    MusterLock lock(LockRequest request);
 
     /** Asynchronous form of {@link #lock(LockRequest)}. Cancelling the future aborts the attempt. */
-    default CompletableFuture<MusterLock> lockAsync(LockRequest request) {
-        throw new UnsupportedOperationException("this implementation of MusterClient has no locks");
-    }
+    CompletableFuture<MusterLock> lockAsync(LockRequest request);
 
     /**
      * Returns the locks that are held, ordered by name. The stream reads them while it is consumed, and throws a
      * {@link MusterException} if one cannot be read. {@link LockAdmin#list} tells more.
      */
-    default Stream<LockHolder> locks() {
-        throw new UnsupportedOperationException("this implementation of MusterClient has no locks");
-    }
+    Stream<LockHolder> locks();
 
     /**
      * Returns the overview of services, hosts and their losses.
      *
      * <p>A retried acknowledgement of losses counts an instance that has returned meanwhile as skipped.
      */
-    default FleetAdmin fleet() {
-        throw new UnsupportedOperationException("this implementation of MusterClient has no overview of the fleet");
-    }
+    FleetAdmin fleet();
 
     /** Returns the open problems and the units of all keepers. */
-    default HealthAdmin health() {
-        throw new UnsupportedOperationException("this implementation of MusterClient has no list of problems");
-    }
+    HealthAdmin health();
 
     /** Returns the administration of maintenance, which takes hosts, services and instances out of service. */
-    default MaintenanceAdmin maintenance() {
-        throw new UnsupportedOperationException("this implementation of MusterClient has no maintenance");
-    }
+    MaintenanceAdmin maintenance();
 
     /** Returns the administration of locks: list them, and take them away. */
-    default LockAdmin lockAdmin() {
-        throw new UnsupportedOperationException("this implementation of MusterClient cannot manage locks");
-    }
+    LockAdmin lockAdmin();
 
     /**
      * Takes part in the election of one leader among all processes that call this method with the same name. Returns immediately;
@@ -385,9 +362,7 @@ public interface MusterClient extends AutoCloseable {
      *
      * @throws IllegalArgumentException if the name does not follow the rules for names of services
      */
-    default Election elect(String name, Candidate candidate) {
-        throw new UnsupportedOperationException("this implementation of MusterClient has no elections");
-    }
+    Election elect(String name, Candidate candidate);
 
     /** Returns the event log: everything that happened in the registry, and new events as they happen. */
     EventLog events();
@@ -401,9 +376,7 @@ public interface MusterClient extends AutoCloseable {
     ClusterAdmin cluster();
 
     /** Returns the administration of roles, principals and credentials. */
-    default AccessAdmin access() {
-        throw new UnsupportedOperationException("this implementation of MusterClient cannot manage access");
-    }
+    AccessAdmin access();
 
     /** Returns the interface for backups of the whole registry. */
     Backups backups();
@@ -454,7 +427,7 @@ public interface MusterClient extends AutoCloseable {
         }
 
         /**
-         * Takes the nodes and the credentials from the environment variables, which {@code hosts.sh deploy} sets. No other method reads
+         * Takes the nodes and the credentials from the environment variables, which {@code muster deploy} sets. No other method reads
          * them. A variable that is set replaces what earlier calls have set, so those calls can supply defaults for development. Tokens
          * need {@link #token}.
          *
@@ -523,7 +496,7 @@ public interface MusterClient extends AutoCloseable {
          *
          * <p>The registry treats a closed connection as a crash if the client does not reconnect within a short grace period. The
          * instances are then {@link InstanceStatus#DOWN} until the client reconnects. Locks and numbers are not affected. Switch it off
-         * if the instances are other processes, which outlive this one. Has no effect below feature level 6.
+         * if the instances are other processes, which outlive this one.
          */
         public Builder crashDetection(boolean enabled) {
             crashDetection = Optional.of(enabled);

@@ -24,7 +24,7 @@ public interface MusterLock extends AutoCloseable {
 
     /**
      * Returns the fencing token: a positive number that is higher than the token of every earlier holder, even after the registry was
-     * restored from a backup. Across several restores, this is guaranteed only from feature level 4 on.
+     * restored from a backup.
      */
     long token();
 

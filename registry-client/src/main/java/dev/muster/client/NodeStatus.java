@@ -75,64 +75,6 @@ public record NodeStatus(
         members = List.copyOf(members);
     }
 
-    /** Creates the status of a node of release 0.1.0, which supports feature level 1 and reports fewer values. */
-    public NodeStatus(
-            Position position,
-            Duration age,
-            String clusterId,
-            String node,
-            String storageId,
-            NodeRole role,
-            long term,
-            String leader,
-            String leaderAddress,
-            boolean ready,
-            String grey,
-            Duration diskTime,
-            long appliedIndex,
-            long commitIndex,
-            long snapshotIndex,
-            long services,
-            long instances,
-            long leases,
-            long sessions,
-            long watches,
-            long heldLeases,
-            Duration uptime,
-            String version,
-            int featureLevel) {
-        this(
-                position,
-                age,
-                clusterId,
-                node,
-                storageId,
-                role,
-                term,
-                leader,
-                leaderAddress,
-                ready,
-                grey,
-                diskTime,
-                appliedIndex,
-                commitIndex,
-                snapshotIndex,
-                services,
-                instances,
-                leases,
-                sessions,
-                watches,
-                heldLeases,
-                uptime,
-                version,
-                featureLevel,
-                1,
-                "",
-                List.of(),
-                List.of(),
-                List.of());
-    }
-
     /** Returns the {@link #age}; empty if the node does not know it. */
     public Optional<Duration> knownAge() {
         return AgeConverter.known(age);

@@ -6,8 +6,7 @@ package dev.muster.client;
  * backup starts a new epoch. Immutable.
  *
  * @param epochId the random id of the epoch
- * @param epochOrdinal the number that orders epochs: 1 until the first restore. After that, it is the day of the last restore from
- *     feature level 4 on, and the number of restores plus 1 below that level
+ * @param epochOrdinal the number that orders epochs: 1 until the first restore. After that, it is the day of the last restore
  * @param revision the number of changes up to this position
  */
 public record Position(long epochId, long epochOrdinal, long revision) {

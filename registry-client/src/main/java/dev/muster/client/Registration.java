@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * all updates made since. It stops when the registration is closed, or {@link State#FENCED} because a newer process has
  * registered the same instance.
  *
- * <p>An instance that an operator deregisters returns at once; with nodes before release 0.4.0, at its next update or connection. To keep
+ * <p>An instance that an operator deregisters returns at once. To keep
  * calls away from a running instance, set its status to {@link InstanceStatus#DRAINING}.
  */
 public interface Registration extends AutoCloseable {
@@ -60,9 +60,7 @@ public interface Registration extends AutoCloseable {
      *
      * @throws IllegalArgumentException if the instance has another key, or the weight 0
      */
-    default void replace(ServiceInstance instance) {
-        throw new UnsupportedOperationException("this implementation of Registration cannot replace an instance");
-    }
+    void replace(ServiceInstance instance);
 
     /** Changes the status of the instance; see {@link #update}. */
     default void status(InstanceStatus status) {
@@ -93,9 +91,7 @@ public interface Registration extends AutoCloseable {
     }
 
     /** Asynchronous form of {@link #drain}. */
-    default CompletableFuture<Void> drainAsync(Duration notice) {
-        throw new UnsupportedOperationException("this implementation of Registration cannot drain an instance");
-    }
+    CompletableFuture<Void> drainAsync(Duration notice);
 
     /**
      * Deregisters the instance. Waits for the registry at most for the request timeout. If there is no answer, the

@@ -44,7 +44,7 @@ public record ServiceQuery(String namespace, Consistency consistency, Optional<M
 
     /**
      * Returns a copy that lists only services with an instance that {@linkplain LookupQuery#selector this selector} matches, and counts
-     * only those instances. With nodes before release 0.5.0, the client looks up each service.
+     * only those instances.
      */
     public ServiceQuery selector(String newSelector) {
         return new ServiceQuery(namespace, consistency, moment, newSelector);

@@ -6,7 +6,6 @@ import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.mapping.RetryRule;
 import dev.muster.client.internal.routing.ProbeResult;
 import dev.muster.status.ErrorStatus;
-import dev.muster.status.EventAndErrorDetails;
 import dev.muster.v1.Error;
 import dev.muster.v1.MembersResponse;
 import dev.muster.v1.Reason;
@@ -32,7 +31,6 @@ final class FailureClassPreloader {
                 ErrorMapper.callFailure(Status.UNAVAILABLE.asRuntimeException()),
                 RetryRule.READ.isRetryable(error.getReason()),
                 RetryRule.HEDGED_CALL.isRetryable(MusterException.Reason.UNAVAILABLE),
-                EventAndErrorDetails.endsStreamFor(error, "", ""),
                 ProbeResult.State.UNREACHABLE,
                 StatusResponse.getDefaultInstance(),
                 MembersResponse.getDefaultInstance());

@@ -47,9 +47,7 @@ import dev.muster.client.internal.keyspace.OpenKeyspaces;
 import dev.muster.client.internal.keyspace.PrefetchedKeys;
 import dev.muster.client.internal.lock.GrpcLockAdmin;
 import dev.muster.client.internal.lock.GrpcLocks;
-import dev.muster.client.internal.lock.hold.LockContext;
-import dev.muster.client.internal.lock.legacy.InstanceLockAdmin;
-import dev.muster.client.internal.lock.legacy.LockInstances;
+import dev.muster.client.internal.lock.LockContext;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
@@ -58,7 +56,6 @@ import dev.muster.client.internal.loop.PendingCalls;
 import dev.muster.client.internal.loop.RestartingLoop;
 import dev.muster.client.internal.loop.Worker;
 import dev.muster.client.internal.mapping.MessageMapper;
-import dev.muster.client.internal.mapping.UpgradeAdvice;
 import dev.muster.client.internal.registration.GrpcRegistrations;
 import dev.muster.client.internal.registration.IncarnationClaim;
 import dev.muster.client.internal.routing.RoutingTimeouts;
@@ -189,8 +186,7 @@ public final class GrpcClient implements MusterClient {
         locks = new GrpcLocks(
                 new LockContext(loop, this::connections, blocking, random, timeout),
                 options.clientName(),
-                unique,
-                name -> views.open(LockInstances.NAMESPACE, name, null, loop::execute));
+                unique);
         backups = new GrpcBackups(loop, blocking, this::nodePool, timeout);
         parts = newParts(loop.generation());
         // Safe outside the event loop, because no other thread uses the loop before the constructor returns.
@@ -365,15 +361,15 @@ public final class GrpcClient implements MusterClient {
 
     private CompletableFuture<WriteResult> submitChange(Request.Builder request, List<Change> changes) {
         checkOpen();
-        return write(changes, () -> submitWrite(request), MessageMapper::writeResult);
+        return write(() -> submitWrite(request), MessageMapper::writeResult);
     }
 
-    /** Begins a write of these changes, and returns its result for the application. */
+    /** Begins a write, and returns its result for the application. */
     private <T> CompletableFuture<WriteResult> write(
-            List<Change> changes, Supplier<CompletableFuture<T>> start, Function<T, WriteResult> result) {
+            Supplier<CompletableFuture<T>> start, Function<T, WriteResult> result) {
         return loop.call(
                 PendingCalls.Kind.WRITE,
-                () -> Futures.forCaller(loop, UpgradeAdvice.add(start.get(), changes), result));
+                () -> Futures.forCaller(loop, start.get(), result));
     }
 
     private CompletableFuture<Result> submitWrite(Request.Builder request) {
@@ -407,7 +403,6 @@ public final class GrpcClient implements MusterClient {
         } else {
             UpdateRequest request = MessageMapper.update((Change.Update) change, namespace);
             return write(
-                    List.of(change),
                     () -> connections().calls().write(RegistryGrpc.getUpdateMethod(), request),
                     response -> MessageMapper.changeResult(response.getHeader(), 0));
         }
@@ -424,7 +419,6 @@ public final class GrpcClient implements MusterClient {
         checkOpen();
         BatchRequest request = MessageMapper.batch(changes, options.namespace());
         return write(
-                changes,
                 () -> connections().calls().write(RegistryGrpc.getBatchMethod(), request),
                 MessageMapper::batchResult);
     }
@@ -572,7 +566,7 @@ public final class GrpcClient implements MusterClient {
     @Override
     public LockAdmin lockAdmin() {
         checkOpen();
-        return new GrpcLockAdmin(calls, blocking, new InstanceLockAdmin(this));
+        return new GrpcLockAdmin(calls, blocking);
     }
 
     @Override

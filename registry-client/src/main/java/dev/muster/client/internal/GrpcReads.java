@@ -24,8 +24,8 @@ import dev.muster.client.internal.mapping.MessageMapper;
 import dev.muster.client.internal.mapping.PagedSpliterator;
 import dev.muster.client.internal.session.PendingRead;
 import dev.muster.encoded.v1.EncodedLookupResponse;
+import dev.muster.selector.MetadataSelector;
 import dev.muster.v1.ListServicesRequest;
-import dev.muster.v1.ListServicesRequestOrBuilder;
 import dev.muster.v1.ListServicesResponse;
 import dev.muster.v1.LookupRequest;
 import dev.muster.v1.RegistryGrpc;
@@ -75,53 +75,35 @@ final class GrpcReads {
     CompletableFuture<LookupResult> lookup(LookupQuery query, Consumer<PendingRead> atLeader) {
         return loop.call(
                 PendingCalls.Kind.READ,
-                () -> query.selector().isEmpty() ? lookupAll(query, atLeader) : lookupSelected(query, atLeader));
+                () -> {
+            try {
+                checkSelector(query.selector());
+            } catch (MusterException e) {
+                return CompletableFuture.failedFuture(e);
+            }
+            PendingRead read = start(query, atLeader);
+            return Futures.forCaller(loop, read.answer(), response -> result(read.request(), response));
+        });
     }
 
     private UnaryCalls unary() {
         return connections.get().calls();
     }
 
-    private CompletableFuture<LookupResult> lookupAll(LookupQuery query, Consumer<PendingRead> atLeader) {
-        PendingRead read = start(query, atLeader);
-        return Futures.forCaller(loop, read.answer(), response -> result(read.request(), response));
-    }
-
-    private CompletableFuture<LookupResult> lookupSelected(LookupQuery query, Consumer<PendingRead> atLeader) {
-        SelectorFallback fallback;
-        try {
-            fallback = SelectorFallback.of(query);
-            warnOnce(query.selector(), fallback);
-        } catch (MusterException e) {
-            return CompletableFuture.failedFuture(e);
+    /** Refuses an invalid selector as a node does, and logs each warning about a valid one once. */
+    private void checkSelector(String selector) {
+        if (selector.isEmpty()) {
+            return;
         }
-        long deadline = loop.nanoTime()
-                + query.timeout()
-                        .filter(timeout -> timeout.compareTo(options.requestTimeout()) < 0)
-                        .orElse(options.requestTimeout())
-                        .toNanos();
-        PendingRead read = start(query, atLeader);
-        // If the node does not confirm that it has applied the selector, the client applies it. It then needs all
-        // instances, to count the selected ones that are not serving.
-        LookupRequest all =
-                read.request().toBuilder().clearSelector().setAll(true).build();
-        CompletableFuture<EncodedLookupResponse> complete = read.answer()
-                .exceptionallyCompose(failure -> fallback.mayHaveCaused(failure)
-                        ? unary().read(LOOKUP, all, deadline)
-                        : CompletableFuture.failedFuture(failure))
-                .thenCompose(first -> first.hasSelector() || first.getNotServing() == 0
-                        ? CompletableFuture.completedFuture(first)
-                        : unary().read(LOOKUP, all, deadline));
-        return Futures.forCaller(
-                loop,
-                complete,
-                response -> response.hasSelector()
-                        ? result(read.request(), response)
-                        : fallback.select(result(all, response), query.notServing()));
-    }
-
-    private void warnOnce(String selector, SelectorFallback parsed) {
-        parsed.warning().filter(warned::add).ifPresent(warning -> LOG.warn("{}: {}", selector, warning));
+        try {
+            MetadataSelector.parse(selector)
+                    .warning()
+                    .filter(warned::add)
+                    .ifPresent(warning -> LOG.warn("{}: {}", selector, warning));
+        } catch (MetadataSelector.InvalidException e) {
+            throw new MusterException(
+                    MusterException.Reason.INVALID, MusterException.Fate.NOT_APPLIED, String.valueOf(e.getMessage()));
+        }
     }
 
     private LookupResult result(LookupRequest request, EncodedLookupResponse response) {
@@ -171,52 +153,23 @@ final class GrpcReads {
     }
 
     Explanations explain(LookupQuery query) {
-        if (!query.selector().isEmpty()) {
-            throw SelectorFallback.refused("none; only lookups and lists have a selector");
-        }
         return EventMapper.explanations(blocking.awaitRead(
                 calls.read(RegistryGrpc.getExplainMethod(), MessageMapper.lookup(query, options.namespace()))));
     }
 
     /** Returns the services of a query. All pages of a past moment are from the same revision. */
     Stream<ServiceSummary> services(ServiceQuery query) {
-        SelectorFallback fallback = new SelectorFallback(query.selector());
-        warnOnce(query.selector(), fallback);
+        checkSelector(query.selector());
         ListServicesRequest.Builder next = MessageMapper.listServices(query).setPageSize(PAGE_SIZE);
         Function<String, ListServicesResponse> fetch = token -> {
-            ListServicesResponse page = page(next.setPageToken(token).build(), fallback);
+            ListServicesResponse page = blocking.awaitRead(calls.read(RegistryGrpc.getListServicesMethod(), next.setPageToken(token).build()));
             if (next.hasAt() && !page.getNextPageToken().isEmpty()) {
                 next.setAt(MessageMapper.moment(Moment.of(page.getHeader().getRevision())));
             }
-            return query.selector().isEmpty() || page.hasSelector()
-                    ? page
-                    : fallback.select(page, service -> allInstances(service, next));
+            return page;
         };
         return PagedSpliterator.stream(
                         fetch, ListServicesResponse::getServicesList, ListServicesResponse::getNextPageToken)
                 .map(MessageMapper::summary);
-    }
-
-    private ListServicesResponse page(ListServicesRequest request, SelectorFallback fallback) {
-        try {
-            return blocking.awaitRead(calls.read(RegistryGrpc.getListServicesMethod(), request));
-        } catch (MusterException e) {
-            if (!fallback.mayHaveCaused(e)) {
-                throw e;
-            }
-            return blocking.awaitRead(calls.read(
-                    RegistryGrpc.getListServicesMethod(),
-                    request.toBuilder().clearSelector().build()));
-        }
-    }
-
-    private LookupResult allInstances(dev.muster.v1.ServiceSummary service, ListServicesRequestOrBuilder list) {
-        LookupRequest.Builder lookup = LookupRequest.newBuilder()
-                .setNamespace(service.getNamespace())
-                .setService(service.getService())
-                .setAll(true)
-                .setRead(list.getRead());
-        LookupRequest request = (list.hasAt() ? lookup.setAt(list.getAt()) : lookup).build();
-        return result(request, blocking.awaitRead(calls.read(LOOKUP, request)));
     }
 }

@@ -54,7 +54,7 @@ final class ClusterMapper {
                 Duration.ofMillis(status.getUptimeMillis()),
                 status.getVersion(),
                 status.getFeatureLevel(),
-                Math.max(1, status.getSupportedFeatureLevel()),
+                status.getSupportedFeatureLevel(),
                 status.getNotReady(),
                 status.getUnreachablePortsList().stream()
                         .map(port -> new UnreachablePort(port.getNode(), port.getAddress(), port.getRaft()))

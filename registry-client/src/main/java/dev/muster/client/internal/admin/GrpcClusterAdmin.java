@@ -185,12 +185,6 @@ public final class GrpcClusterAdmin implements ClusterAdmin {
         if (renewed.getUnknownCount() > 0) {
             return OptionalInt.empty();
         }
-        if (!renewed.hasInstances()) {
-            throw new MusterException(
-                    MusterException.Reason.UNSUPPORTED,
-                    MusterException.Fate.APPLIED,
-                    "the leader does not count the instances of a lease (expected: release 0.4.0 or newer)");
-        }
         return OptionalInt.of(renewed.getInstances());
     }
 

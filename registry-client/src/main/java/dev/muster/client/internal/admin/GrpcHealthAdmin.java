@@ -107,19 +107,7 @@ public final class GrpcHealthAdmin implements HealthAdmin {
     }
 
     private <Q, R> R read(MethodDescriptor<Q, R> method, Q request) {
-        try {
-            return blocking.awaitRead(calls.read(method, request));
-        } catch (MusterException e) {
-            if (e.reason() != MusterException.Reason.UNSUPPORTED) {
-                throw e;
-            }
-            throw new MusterException(
-                    e.reason(),
-                    e.fate(),
-                    "the node knows neither units nor problems (expected: release 0.8.0 or newer); upgrade the nodes",
-                    0,
-                    e);
-        }
+        return blocking.awaitRead(calls.read(method, request));
     }
 
     private static Problem problem(dev.muster.v1.Problem problem) {

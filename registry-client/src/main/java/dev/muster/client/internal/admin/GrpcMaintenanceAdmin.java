@@ -11,7 +11,6 @@ import dev.muster.client.MusterException;
 import dev.muster.client.internal.connection.ApplicationCalls;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.mapping.MessageMapper;
-import dev.muster.client.internal.mapping.UpgradeAdvice;
 import dev.muster.v1.EndMaintenanceRequest;
 import dev.muster.v1.EndMaintenanceResponse;
 import dev.muster.v1.ListMaintenanceRequest;
@@ -79,19 +78,8 @@ public final class GrpcMaintenanceAdmin implements MaintenanceAdmin {
                 .addAllAliases(request.aliases())
                 .addAllMayEmpty(request.mayEmpty())
                 .build();
-        try {
-            return maintenance(complete(MaintenanceGrpc.getStartMethod(), message, Optional.empty())
+        return maintenance(complete(MaintenanceGrpc.getStartMethod(), message, Optional.empty())
                     .getMaintenance());
-        } catch (MusterException e) {
-            boolean isPlain = request.keep() == 0
-                    && !request.confirmed()
-                    && !request.exclusive()
-                    && request.aliases().isEmpty()
-                    && request.mayEmpty().isEmpty();
-            throw isPlain
-                    ? e
-                    : UpgradeAdvice.add(e, "maintenance with a condition, a confirmation or several names", 6);
-        }
     }
 
     @Override
@@ -197,19 +185,11 @@ public final class GrpcMaintenanceAdmin implements MaintenanceAdmin {
     }
 
     private <Q, R> R read(MethodDescriptor<Q, R> method, Q request) {
-        try {
-            return blocking.awaitRead(calls.read(method, request));
-        } catch (MusterException e) {
-            throw UpgradeAdvice.add(e, "maintenance");
-        }
+        return blocking.awaitRead(calls.read(method, request));
     }
 
     private <Q, R> R write(MethodDescriptor<Q, R> method, Q request) {
-        try {
-            return blocking.await(calls.write(method, request));
-        } catch (MusterException e) {
-            throw UpgradeAdvice.add(e, "maintenance");
-        }
+        return blocking.await(calls.write(method, request));
     }
 
     private dev.muster.v1.MaintenanceScope message(MaintenanceScope scope) {

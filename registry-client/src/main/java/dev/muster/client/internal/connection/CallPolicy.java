@@ -45,11 +45,6 @@ sealed interface CallPolicy permits AnyNodeRead, AnyNodeWrite, OneNodeCall, Hedg
         return nodePool.channel(route);
     }
 
-    /** Returns whether this failure shows that the node is reachable. */
-    default boolean isAnswer(CallFailure failure) {
-        return failure.answered();
-    }
-
     /**
      * Returns whether another attempt of the same hedged call has already delivered the result, so that a failure of this attempt does
      * not necessarily mark its node as failed.

@@ -33,7 +33,7 @@ public final class DirectWrites {
     }
 
     /**
-     * Writes with an automatic idempotency key. If the cluster does not support such keys, the write is retried only if it was certainly
+     * Writes with an automatic idempotency key. If no node has told a position for it in time, the write is retried only if it was certainly
      * not executed, like {@link #single}.
      */
     <Q, R> CompletableFuture<R> keyed(MethodDescriptor<Q, R> method, Q request) {

@@ -6,7 +6,6 @@ import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
 import dev.muster.client.internal.routing.Route;
 import dev.muster.client.internal.routing.RoutingTimeouts;
-import dev.muster.v1.Reason;
 import io.grpc.Channel;
 import java.time.Duration;
 import java.util.Optional;
@@ -68,12 +67,6 @@ final class HedgeStep implements CallPolicy {
         ended();
         lane = nodePool.channels(route).enter();
         return lane.channel();
-    }
-
-    /** Also counts UNSUPPORTED as an answer. The hedged call continues at that node with another method. */
-    @Override
-    public boolean isAnswer(CallFailure failure) {
-        return failure.answered() || failure.error().getReason() == Reason.REASON_UNSUPPORTED;
     }
 
     @Override

@@ -3,7 +3,6 @@ package dev.muster.client.internal.connection;
 
 import dev.muster.reserved.AutomaticKey;
 import dev.muster.v1.Header;
-import dev.muster.v1.StatusResponse;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -14,16 +13,12 @@ import java.util.random.RandomGenerator;
  * revision) that the client has seen in a response. Confined to the event loop.
  */
 final class IdempotencyKeyGenerator {
-    /**
-     * How long the cached position and feature level are used. A key with an older position expires sooner in the registry, and the
-     * feature level may have been raised since.
-     */
+    /** How long the cached position is used. A key with an older position expires sooner in the registry. */
     private static final Duration MAX_AGE = Duration.ofSeconds(10);
 
     private final LongSupplier nanos;
     private final RandomGenerator random;
     private Header position = Header.getDefaultInstance();
-    private int featureLevel;
     private long validUntil;
 
     IdempotencyKeyGenerator(LongSupplier nanos, RandomGenerator random) {
@@ -37,38 +32,23 @@ final class IdempotencyKeyGenerator {
         return validUntil - nanos.getAsLong() <= 0;
     }
 
-    /** Returns a new key; empty unless the cluster is known to support automatic keys. */
+    /** Returns a new key; empty without a recent position. */
     Optional<AutomaticKey> next() {
-        return needsStatus() || !isSupported()
+        return needsStatus()
                 ? Optional.empty()
                 : Optional.of(new AutomaticKey(
                         position.getEpochId(), position.getRevision(), Long.toHexString(random.nextLong())));
     }
 
-    /** Learns the position from any response, and the feature level from a status. */
+    /** Learns the position from any response. */
     void observe(Object response) {
         Header header = ClusterIdentityCheck.header(response);
         if (header.getEpochId() == 0) {
             return;
         }
-        if (header.getEpochId() != position.getEpochId()) {
-            // A new epoch resets both the position and the feature level. Within an epoch they only rise, but a restore
-            // can lower them.
-            position = header;
-            featureLevel = 0;
-            validUntil = nanos.getAsLong();
-        } else if (header.getRevision() > position.getRevision()) {
+        if (header.getEpochId() != position.getEpochId() || header.getRevision() > position.getRevision()) {
             position = header;
         }
-        if (response instanceof StatusResponse status) {
-            featureLevel = Math.max(featureLevel, status.getFeatureLevel());
-        }
-        if (response instanceof StatusResponse || isSupported()) {
-            validUntil = nanos.getAsLong() + MAX_AGE.toNanos();
-        }
-    }
-
-    private boolean isSupported() {
-        return featureLevel >= AutomaticKey.FEATURE_LEVEL;
+        validUntil = nanos.getAsLong() + MAX_AGE.toNanos();
     }
 }

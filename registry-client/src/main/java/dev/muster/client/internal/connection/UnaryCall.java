@@ -265,7 +265,7 @@ final class UnaryCall<Q, R> {
             attempt();
             return;
         }
-        if (kind.isAnswer(failure)) {
+        if (failure.answered()) {
             reportRefusal(failure);
         } else {
             reportSilence(failure);

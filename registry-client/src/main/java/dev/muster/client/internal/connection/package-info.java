@@ -7,7 +7,7 @@
  * <h2>Retries of direct writes</h2>
  *
  * <p>{@code IdempotencyKeyGenerator} creates idempotency keys. It takes the position that a key contains (an epoch and a revision) from the
- * responses to earlier writes, and the feature level from a node's status. {@code WriteAttempts} remembers whether an attempt may have
+ * responses to earlier writes, or from a node's status. {@code WriteAttempts} remembers whether an attempt may have
  * been executed. That matters when the registry refuses a key as too old, with NOT_RETAINED. If an attempt may have been executed, the
  * write fails with UNKNOWN_OUTCOME; otherwise {@code DirectWrites} begins again with a new key.
  *

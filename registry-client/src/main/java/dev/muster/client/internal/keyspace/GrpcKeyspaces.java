@@ -12,12 +12,9 @@ import dev.muster.client.KeyspaceSpec;
 import dev.muster.client.KeyspaceUpdate;
 import dev.muster.client.Keyspaces;
 import dev.muster.client.LedgerRange;
-import dev.muster.client.MusterException;
 import dev.muster.client.internal.connection.ApplicationCalls;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.mapping.MessageMapper;
-import dev.muster.client.internal.mapping.UpgradeAdvice;
-import dev.muster.reserved.FeatureLevels;
 import dev.muster.v1.AdvanceKeyspaceRequest;
 import dev.muster.v1.AllowNewKeyspacesRequest;
 import dev.muster.v1.ChangeKeyspaceResponse;
@@ -37,7 +34,6 @@ import java.util.concurrent.CompletableFuture;
 /** Administration of keyspaces by unary calls. Thread-safe. */
 public final class GrpcKeyspaces implements Keyspaces {
     private static final int PAGE_SIZE = 1_000;
-    private static final int LIFE_CYCLE_LEVEL = FeatureLevels.KEYSPACE_CHANGES;
 
     private final ApplicationCalls calls;
     private final BlockingCalls blocking;
@@ -56,7 +52,7 @@ public final class GrpcKeyspaces implements Keyspaces {
     public KeyspaceDetails create(KeyspaceDefinition definition) {
         Objects.requireNonNull(definition, "definition");
         return KeyspaceMapper.details(
-                awaitNewer(calls.write(KeyspacesGrpc.getCreateMethod(), KeyspaceMapper.createKeyspace(definition)))
+                blocking.await(calls.write(KeyspacesGrpc.getCreateMethod(), KeyspaceMapper.createKeyspace(definition)))
                         .getKeyspace());
     }
 
@@ -115,20 +111,12 @@ public final class GrpcKeyspaces implements Keyspaces {
     }
 
     private KeyspaceDetails changed(CompletableFuture<ChangeKeyspaceResponse> response) {
-        return KeyspaceMapper.details(awaitNewer(response).getKeyspace());
-    }
-
-    private <R> R awaitNewer(CompletableFuture<R> response) {
-        try {
-            return blocking.await(response);
-        } catch (MusterException e) {
-            throw UpgradeAdvice.add(e, "a rate, a share or a change of a keyspace", LIFE_CYCLE_LEVEL);
-        }
+        return KeyspaceMapper.details(blocking.await(response).getKeyspace());
     }
 
     @Override
     public void allowNew() {
-        awaitNewer(calls.write(KeyspacesGrpc.getAllowNewMethod(), AllowNewKeyspacesRequest.getDefaultInstance()));
+        blocking.await(calls.write(KeyspacesGrpc.getAllowNewMethod(), AllowNewKeyspacesRequest.getDefaultInstance()));
     }
 
     @Override

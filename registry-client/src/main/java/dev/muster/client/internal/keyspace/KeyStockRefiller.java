@@ -221,13 +221,6 @@ final class KeyStockRefiller {
     }
 
     private void refillRefused(Throwable failure) {
-        if (Futures.hasReason(failure, Reason.UNSUPPORTED)) {
-            LOG.warn("keyspace {} has no reserve, because the cluster is below feature level 6", name);
-            wantsReserve = false;
-            hasRate = false;
-            finish(null);
-            return;
-        }
         if (stock.level().remaining() > 0 && !KeySetRequests.isOutage(failure)) {
             if (lastFailure == null || KeySetRequests.isOutage(lastFailure)) {
                 LOG.warn("the reserve of keyspace {} cannot be refilled: {}", name, failure.getMessage());

@@ -4,8 +4,6 @@ package dev.muster.client.internal.lock;
 import dev.muster.client.LockAdmin;
 import dev.muster.client.LockRequest;
 import dev.muster.client.LockStatus;
-import dev.muster.client.MusterException;
-import dev.muster.client.MusterException.Reason;
 import dev.muster.client.internal.connection.ApplicationCalls;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.v1.ListLocksRequest;
@@ -18,32 +16,24 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Spliterator;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/**
- * Lists and revokes locks through the service {@code Locks}, with a fallback to the legacy protocol if the cluster lacks it.
- * Thread-safe.
- */
+/** Lists and revokes locks. Thread-safe. */
 public final class GrpcLockAdmin implements LockAdmin {
     private final ApplicationCalls calls;
     private final BlockingCalls blocking;
-    private final LockAdmin legacy;
 
-    public GrpcLockAdmin(ApplicationCalls calls, BlockingCalls blocking, LockAdmin legacy) {
+    public GrpcLockAdmin(ApplicationCalls calls, BlockingCalls blocking) {
         this.calls = calls;
         this.blocking = blocking;
-        this.legacy = legacy;
     }
 
     @Override
     public Stream<LockStatus> list() {
-        return StreamSupport.stream(
-                () -> withFallback(this::pages, legacy::list).spliterator(), Spliterator.ORDERED, false);
+        return StreamSupport.stream(() -> pages().spliterator(), Spliterator.ORDERED, false);
     }
 
-    /** Returns the locks of all pages. The first page is read eagerly, so that a missing service is detected in this call. */
     private Stream<LockStatus> pages() {
         return Stream.iterate(Optional.of(page("")), Optional::isPresent, last -> last.flatMap(this::pageAfter))
                 .flatMap(page -> page.orElseThrow().getLocksList().stream())
@@ -80,20 +70,7 @@ public final class GrpcLockAdmin implements LockAdmin {
                 .setName(LockRequest.of(name).name())
                 .setNow(now)
                 .build();
-        return withFallback(
-                () -> Duration.ofMillis(blocking.await(calls.write(LocksGrpc.getRevokeMethod(), request))
-                        .getDelayMillis()),
-                () -> legacy.revoke(name, now));
-    }
-
-    private static <T> T withFallback(Supplier<T> service, Supplier<T> fallback) {
-        try {
-            return service.get();
-        } catch (MusterException e) {
-            if (e.reason() != Reason.UNSUPPORTED) {
-                throw e;
-            }
-            return fallback.get();
-        }
+        return Duration.ofMillis(blocking.await(calls.write(LocksGrpc.getRevokeMethod(), request))
+                        .getDelayMillis());
     }
 }

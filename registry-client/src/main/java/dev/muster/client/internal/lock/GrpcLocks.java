@@ -6,12 +6,7 @@ import dev.muster.client.Election;
 import dev.muster.client.LockRequest;
 import dev.muster.client.MusterLock;
 import dev.muster.client.internal.connection.HomeCluster;
-import dev.muster.client.internal.lock.hold.AcquireParameters;
-import dev.muster.client.internal.lock.hold.HeldLock;
-import dev.muster.client.internal.lock.hold.Hold;
-import dev.muster.client.internal.lock.hold.LockContext;
 import dev.muster.client.internal.mapping.ErrorMapper;
-import dev.muster.client.internal.view.LiveView;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +18,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The locks and elections of a client. Thread-safe, except for the methods that the event loop calls. */
@@ -36,7 +30,7 @@ public final class GrpcLocks implements HomeCluster.Listener {
 
     private final LockContext client;
     private final String clientName;
-    private final LockProtocolSelector protocols;
+    private final Supplier<UUID> contenders;
 
     /** This field and those below are confined to the event loop. */
     private final Set<LockElection> elections = new LinkedHashSet<>();
@@ -49,13 +43,12 @@ public final class GrpcLocks implements HomeCluster.Listener {
      * Creates the locks of a client.
      *
      * @param contenders gives values that no other call and no other process gets
-     * @param views opens a view of the service that represents a lock, whose listeners run on the event loop
      */
     public GrpcLocks(
-            LockContext client, String clientName, Supplier<UUID> contenders, Function<String, LiveView> views) {
+            LockContext client, String clientName, Supplier<UUID> contenders) {
         this.client = client;
         this.clientName = clientName;
-        this.protocols = new LockProtocolSelector(client, contenders, views);
+        this.contenders = contenders;
     }
 
     @Override
@@ -65,7 +58,7 @@ public final class GrpcLocks implements HomeCluster.Listener {
 
     @Override
     public void successorMet() {
-        clusterLeft(Hold.RESTORED);
+        clusterLeft(GrantedHold.RESTORED);
     }
 
     public MusterLock lock(LockRequest request) {
@@ -78,7 +71,7 @@ public final class GrpcLocks implements HomeCluster.Listener {
     }
 
     private Acquisition attempt(LockRequest request) {
-        Acquisition attempt = new Acquisition(parameters(request), client, protocols, held);
+        Acquisition attempt = new Acquisition(parameters(request), client, contenders, held);
         client.loop().submit(() -> {
             if (closed) {
                 attempt.result().completeExceptionally(ErrorMapper.clientClosed());

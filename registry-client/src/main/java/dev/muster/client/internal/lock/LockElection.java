@@ -5,8 +5,6 @@ import dev.muster.client.Candidate;
 import dev.muster.client.Election;
 import dev.muster.client.LockRequest;
 import dev.muster.client.MusterException;
-import dev.muster.client.internal.lock.hold.HeldLock;
-import dev.muster.client.internal.lock.hold.LockContext;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.FailureLog;

@@ -77,7 +77,6 @@ public final class MessageMapper {
     public static RegisterRequest register(Change.Register register, String defaultNamespace) {
         RegisterRequest.Builder request = RegisterRequest.newBuilder()
                 .setInstance(InstanceMapper.instance(register.instance(), defaultNamespace));
-        // Set "absent" only if needed: clusters below feature level 3 refuse the field, whatever its value.
         if (register.supersedes() == Change.Register.ABSENT) {
             request.setAbsent(true);
         } else {
@@ -104,7 +103,6 @@ public final class MessageMapper {
         update.metadata()
                 .ifPresent(all -> request.setMetadata(Metadata.newBuilder().putAllEntries(all)));
         request.addAllRemoveMetadata(update.removedMetadata());
-        // Set "drain" only if needed: clusters below feature level 5 refuse the field, whatever its value.
         if (update.isDrain()) {
             request.setDrain(true);
         }

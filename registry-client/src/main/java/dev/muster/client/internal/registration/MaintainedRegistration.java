@@ -22,7 +22,6 @@ import dev.muster.client.internal.loop.Resumable;
 import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.mapping.InstanceMapper;
 import dev.muster.client.internal.mapping.MessageMapper;
-import dev.muster.client.internal.mapping.UpgradeAdvice;
 import dev.muster.client.internal.registration.DesiredInstance.Content;
 import dev.muster.client.internal.registration.DesiredInstance.PendingUpdate;
 import dev.muster.client.internal.routing.RoutingTimeouts;
@@ -34,7 +33,6 @@ import dev.muster.v1.ReplacedInstance;
 import dev.muster.v1.Request;
 import dev.muster.v1.Result;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -497,7 +495,7 @@ final class MaintainedRegistration implements Registration, SessionListener, Res
     private void sendUpdate(PendingUpdate pending) {
         int thisAttempt = attempt;
         Change.Update update = new Change.Update(key, pending.update(), claim.incarnation(), 0);
-        loop.whenDone(UpgradeAdvice.add(write(update), List.of(update)), (result, failure) -> {
+        loop.whenDone(write(update), (result, failure) -> {
             if (thisAttempt == attempt && !state.isFinal()) {
                 updateAnswered(pending, failure);
             }

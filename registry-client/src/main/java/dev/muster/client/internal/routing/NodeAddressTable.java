@@ -194,7 +194,7 @@ public final class NodeAddressTable {
 
     /** Records the leader that a node has reported, unless a later term is known. Returns whether it replaces another known leader. */
     boolean leaderNamed(String address, long itsTerm) {
-        // Term 0 means unknown: unary calls, and sessions at nodes of 0.5.0, do not report the term.
+        // Term 0 means unknown: unary calls do not report the term.
         boolean outdated = itsTerm < term && (itsTerm != 0 || wasJustDeposed(address));
         if (outdated) {
             return false;

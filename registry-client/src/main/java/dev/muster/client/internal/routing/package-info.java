@@ -24,8 +24,8 @@
  * <h2>Following the term</h2>
  *
  * <p>Nodes report the leader and the term in their status, in the hello of a session, and in the error {@code NOT_LEADER} that ends a
- * session's stream. The router ignores a lower term. Nodes of 0.5.0 name the term only in their status; the router believes their other
- * reports, unless these name a leader that was just replaced. A new leader restarts all traffic that waits for the former one.
+ * session's stream. The router ignores a lower term. It believes a report without a term,
+ * unless that names a leader that was just replaced. A new leader restarts all traffic that waits for the former one.
  *
  * <p>When a leader is lost, the TLS handshakes of its clients would take longer than the election. So a busy session (one with a
  * high request rate, see {@code RequestRate}) keeps a connection to a follower. After a change of the leader it resumes there, and

@@ -105,7 +105,7 @@ public final class ClientSession {
     private boolean pausesIdly;
 
     private HistoryId history = HistoryId.NONE;
-    /** The members that the current stream has reported; empty with nodes of earlier releases. */
+    /** The members that the current stream has reported. */
     private List<Member> members = List.of();
 
     /**

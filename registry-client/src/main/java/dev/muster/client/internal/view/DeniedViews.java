@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The views whose services the client may not read. They are not subscribed again until a lookup succeeds, because nodes before
- * release 0.4.0 end a stream at each denied subscription. One lookup runs at a time. Confined to the event loop.
+ * The views whose services the client may not read. They are subscribed again when a lookup succeeds. A subscription could not find that out,
+ * because a stream keeps the access token with which it was opened. One lookup runs at a time. Confined to the event loop.
  */
 final class DeniedViews {
     private static final Logger LOG = LoggerFactory.getLogger(DeniedViews.class);

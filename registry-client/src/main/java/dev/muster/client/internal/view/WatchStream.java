@@ -18,7 +18,6 @@ import dev.muster.client.internal.routing.RoutedTraffic;
 import dev.muster.client.internal.routing.Router;
 import dev.muster.client.internal.routing.RoutingTimeouts;
 import dev.muster.client.internal.view.ServiceListCopy.FrameResult;
-import dev.muster.status.EventAndErrorDetails;
 import dev.muster.v1.Error;
 import dev.muster.v1.Header;
 import dev.muster.v1.Reason;
@@ -212,14 +211,6 @@ public final class WatchStream {
 
     private void streamEnded(NodeStream<WatchRequest, WatchResponse> from, CallFailure failure) {
         LOG.debug("the watch stream to {} ended: {}", from.address(), failure.error());
-        List<LiveView> causes = permittedViews().stream()
-                .filter(view -> EventAndErrorDetails.endsStreamFor(failure.error(), view.namespace(), view.service()))
-                .toList();
-        if (!causes.isEmpty()) {
-            causes.forEach(view -> denied.add(view, failure.exception(from.address())));
-            connect();
-            return;
-        }
         if (stream != null && !stream.startedViews.isEmpty()) {
             movedNanos = loop.nanoTime();
         }

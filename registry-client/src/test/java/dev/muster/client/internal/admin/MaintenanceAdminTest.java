@@ -29,11 +29,9 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -92,25 +90,6 @@ final class MaintenanceAdminTest {
         admin.end(HOST);
 
         assertThat(ends).hasValue(3);
-    }
-
-    @Test
-    void nodeWithoutTheServiceNeedsAnUpgrade() {
-        try (FakeNode older = new FakeNode();
-                MusterClient other = connect(older)) {
-            MaintenanceAdmin lacking = other.maintenance();
-            for (ThrowingCallable call : List.<ThrowingCallable>of(
-                    lacking::list,
-                    () -> lacking.preview(HOST),
-                    () -> lacking.start(HOST, ""),
-                    () -> lacking.end(HOST))) {
-                assertThatThrownBy(call).isInstanceOfSatisfying(MusterException.class, e -> {
-                    assertThat(e.reason()).isEqualTo(Reason.UNSUPPORTED);
-                    assertThat(e.fate()).isEqualTo(Fate.NOT_APPLIED);
-                    assertThat(e.detail()).contains("'muster upgrade finish'");
-                });
-            }
-        }
     }
 
     private static MusterClient connect(FakeNode node) {

@@ -183,16 +183,6 @@ class ReserveTest {
     }
 
     @Test
-    void anOlderClusterIssuesSetsInTheSession() {
-        registry.refusal = ErrorMapper.error(Reason.REASON_UNSUPPORTED, "field 3 of next_key_set");
-        CompletableFuture<Key> next = CompletableFuture.supplyAsync(muster.client.keyspace("invoice", MINUTE)::next);
-        issue(session());
-
-        assertThat(done(next)).isEqualTo(Key.of(1));
-        assertThat(registry.requests).hasSize(1);
-    }
-
-    @Test
     void callersWaitForTheCeilingWithinTheirTimeout() {
         Keyspace keys = muster.client.keyspace("invoice");
         CompletableFuture<KeySet> set = CompletableFuture.supplyAsync(() -> keys.nextSet(5));

@@ -6,7 +6,6 @@ import static dev.muster.client.internal.Outcomes.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.muster.client.Change;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.InstanceUpdate;
 import dev.muster.client.MusterException;
@@ -136,20 +135,6 @@ final class RegistrationUpdateTest extends RegistrationFixture {
         assertThat(update.getUpdate().getRemoveMetadataList()).containsExactly("muster.b");
         assertThat(update.getUpdate().hasDrain()).isFalse();
         assertThat(next.request().getRegister().getInstance().getMetadataMap()).containsOnlyKeys("muster.a", "d");
-    }
-
-    @Test
-    void removalAtAnOlderNodeNeedsAnUpgrade() {
-        InstanceUpdate removal = InstanceUpdate.none().removeMetadata("a");
-        Registration me = registered(5);
-        CompletableFuture<Void> own = me.updateAsync(removal);
-        current().refuse(current().request(), Reason.REASON_UNSUPPORTED);
-        CompletableFuture<?> written =
-                muster.client.writeAsync(Change.update(me.instance().key(), removal));
-        current().refuse(current().request(), Reason.REASON_UNSUPPORTED);
-
-        assertThat(failure(own).detail()).endsWith("'muster upgrade finish'");
-        assertThat(failure(written).detail()).endsWith("'muster upgrade finish'");
     }
 
     @Test

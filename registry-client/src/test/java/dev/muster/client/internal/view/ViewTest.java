@@ -16,9 +16,7 @@ import dev.muster.client.internal.FakeNode;
 import dev.muster.client.internal.FakeWatch;
 import dev.muster.client.internal.TestClient;
 import dev.muster.client.internal.connection.NodeProber;
-import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.routing.RoutingTimeouts;
-import dev.muster.status.ErrorStatus;
 import dev.muster.v1.LookupResponse;
 import dev.muster.v1.Reason;
 import dev.muster.v1.Subscribe;
@@ -29,7 +27,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -361,33 +358,6 @@ class ViewTest {
 
         serve(node.nextWatch(), started.view, 12);
         assertThat(started.view.problem()).isEmpty();
-    }
-
-    @Test
-    void viewForWhichAnOlderNodeEndsTheStreamIsLeftOutWhileItIsDenied() {
-        String text = "principal api lacks the permission READ on service default/payments; nothing was executed";
-        AtomicInteger lookups = new AtomicInteger();
-        node.lookup = request -> {
-            lookups.incrementAndGet();
-            throw ErrorStatus.of(ErrorMapper.error(Reason.REASON_PERMISSION_DENIED, text));
-        };
-        StartedView denied = startedView("a");
-        ServiceView permitted = muster.client.view("pay");
-        denied.stream.subscription();
-
-        denied.stream.fail(Reason.REASON_PERMISSION_DENIED, text);
-
-        FakeWatch second = serve(node.nextWatch(), permitted, 11);
-        while (lookups.get() < 2) {
-            long revision = permitted.revision() + 1;
-            muster.loop.advance(Duration.ofSeconds(1));
-            second.progress(revision);
-            await().until(() -> permitted.revision() == revision);
-        }
-        assertThat(second.hasSubscription()).isFalse();
-        assertThat(permitted.problem()).isEmpty();
-        assertThat(denied.view.problem().orElseThrow()).hasMessageContaining(text);
-        assertThat(denied.view.revision()).isEqualTo(10);
     }
 
     @Test

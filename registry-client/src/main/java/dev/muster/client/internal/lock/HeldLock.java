@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.client.internal.lock.hold;
+package dev.muster.client.internal.lock;
 
 import dev.muster.client.MusterException;
 import dev.muster.client.MusterException.Fate;
@@ -42,7 +42,7 @@ public final class HeldLock implements MusterLock, Resumable {
 
     private final String name;
     private final Duration ttl;
-    private final Hold hold;
+    private final GrantedHold hold;
     private final LockContext client;
     private final RestartingLoop loop;
     private final Listeners<MusterLock> lossListeners;
@@ -75,7 +75,7 @@ public final class HeldLock implements MusterLock, Resumable {
      *
      * @param onEnd called when closing the client has nothing left to do for the lock
      */
-    public HeldLock(String name, Duration ttl, Hold hold, LockContext client, Consumer<HeldLock> onEnd) {
+    HeldLock(String name, Duration ttl, GrantedHold hold, LockContext client, Consumer<HeldLock> onEnd) {
         this.name = name;
         this.ttl = ttl;
         this.hold = hold;
@@ -87,7 +87,7 @@ public final class HeldLock implements MusterLock, Resumable {
     }
 
     /** Returns whether a newly granted lock would still count as held at {@code now}. It does not if the grant arrived too late. */
-    public static boolean isUsable(Hold hold, Duration ttl, long now) {
+    static boolean isUsable(GrantedHold hold, Duration ttl, long now) {
         return heldUntil(hold.grantedUntil(), ttl) - now > 0;
     }
 
@@ -95,16 +95,15 @@ public final class HeldLock implements MusterLock, Resumable {
      * Returns the time until which this process counts a lock as held: a third of the ttl before {@code safeUntil}, the earliest time at
      * which another process can get the lock.
      */
-    public static long heldUntil(long safeUntil, Duration ttl) {
+    private static long heldUntil(long safeUntil, Duration ttl) {
         return safeUntil - ttl.toNanos() / 3;
     }
 
     /**
      * Begins to renew the lock. No expiry timer is needed yet: the first renewal is due before the lock can expire, and sets that timer.
      */
-    public void start() {
+    void start() {
         renewAfter(hold.grantedUntil() - ttl.toNanos());
-        hold.follow(this);
     }
 
     @Override
@@ -122,7 +121,6 @@ public final class HeldLock implements MusterLock, Resumable {
         } else if (lost) {
             abandon(cause.detail());
         } else {
-            hold.follow(this);
             renew();
             if (keptUntil != null) {
                 keep(keptUntil, new CompletableFuture<>());
@@ -159,7 +157,7 @@ public final class HeldLock implements MusterLock, Resumable {
 
     private void renewAfter(long sentNanos) {
         long due = sentNanos
-                + Math.min(ttl.toNanos() / RENEWALS, hold.longestInterval().toNanos());
+                + Math.min(ttl.toNanos() / RENEWALS, GrantedHold.LONGEST_INTERVAL.toNanos());
         nextRenewal = loop.schedule(Duration.ofNanos(Math.max(0, due - loop.nanoTime())), this::renew);
     }
 
@@ -175,12 +173,12 @@ public final class HeldLock implements MusterLock, Resumable {
                     (renewal, failure) -> renewed(renewal, keptUntil == null ? failure : null));
         } else {
             loop.whenDone(
-                    hold.confirm(client.callDeadline(heldUntil)),
-                    (nothing, failure) -> renewed(new Hold.Renewal(loop.nanoTime(), heldUntil), failure));
+                    hold.renew(client.callDeadline(heldUntil)),
+                    (nothing, failure) -> renewed(new GrantedHold.Renewal(loop.nanoTime(), heldUntil), failure));
         }
     }
 
-    private void renewed(Hold.@Nullable Renewal renewal, @Nullable Throwable failure) {
+    private void renewed(GrantedHold.@Nullable Renewal renewal, @Nullable Throwable failure) {
         loseIfTold(failure);
         if (!isHeld()) {
             checkTime();
@@ -299,7 +297,7 @@ public final class HeldLock implements MusterLock, Resumable {
     }
 
     /** Releases the lock, unless it is kept. Completes when the client is not needed for it any more. */
-    public CompletableFuture<Void> clientClosing() {
+    CompletableFuture<Void> clientClosing() {
         return keptUntil == null || closed || ending != null ? closeAsync() : moves;
     }
 
@@ -334,7 +332,7 @@ public final class HeldLock implements MusterLock, Resumable {
     }
 
     /** Marks the lock as lost, and leaves its release to {@link #close}. */
-    public void takeAway(String reason) {
+    private void takeAway(String reason) {
         if (ended) {
             return;
         }
@@ -349,13 +347,12 @@ public final class HeldLock implements MusterLock, Resumable {
      */
     private void awaitClose() {
         stop();
-        hold.takenAway();
         long safeUntil = heldUntil + ttl.toNanos() / 3;
         expiry = loop.schedule(Duration.ofNanos(Math.max(0, safeUntil - loop.nanoTime())), this::forget);
     }
 
     /** Marks the lock as lost for good: {@link #close} does not release it. */
-    public void abandon(String reason) {
+    void abandon(String reason) {
         lose(reason);
         end(() -> CompletableFuture.completedFuture(null));
     }
@@ -402,6 +399,5 @@ public final class HeldLock implements MusterLock, Resumable {
         expiry.cancel();
         nextRenewal.cancel();
         nextMove.cancel();
-        hold.unfollow();
     }
 }

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.client.internal.lock.service;
+package dev.muster.client.internal.lock;
 
+import dev.muster.client.MusterException;
+import dev.muster.client.MusterException.Fate;
 import dev.muster.client.MusterException.Reason;
 import dev.muster.client.internal.connection.LeaderCalls;
 import dev.muster.client.internal.connection.UnaryCalls.Node;
-import dev.muster.client.internal.lock.hold.AcquireParameters;
-import dev.muster.client.internal.lock.hold.Hold;
-import dev.muster.client.internal.lock.hold.LockContext;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
 import dev.muster.v1.AcquireLockResponse;
@@ -22,16 +21,33 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock that the service {@code Locks} has granted. Each operation is one call, and hedged across the nodes. Confined to the event
- * loop.
+ * A lock that the service {@code Locks} has granted. Each operation is one call, and hedged across the nodes. It fails with
+ * {@code LEASE_UNKNOWN} if the lock is lost. All times are those of the loop's clock. Confined to the event loop, except for {@link #token}.
  *
  * <p>Requests identify the grant by a handle, which has no effect in another cluster. But another cluster refuses the handle with the
  * same error that the lock's own cluster gives for a lost lock. To tell the two cases apart, the client asks the node for its epoch after
  * a refusal.
  */
-final class GrantedHold implements Hold {
+final class GrantedHold {
     /** The maximum interval between renewals. It is short because only a renewal tells the holder that its lock was taken away. */
     static final Duration LONGEST_INTERVAL = Duration.ofMillis(2_500);
+
+    /** The message for a lock that is lost because its cluster was replaced by a restored one. */
+    static final String RESTORED = "the registry was restored from a backup";
+
+    /** The bound on clock drift: the clocks of two hosts differ by less than the measured time divided by this number. */
+    private static final int CLOCK_DRIFT = 1_000;
+
+    /** The longest time for which the registry keeps a lock. */
+    private static final Duration LONGEST_TIME = Duration.ofHours(1);
+
+    /**
+     * A successful renewal.
+     *
+     * @param sent when its request was sent
+     * @param safeUntil nobody else gets the lock before this time
+     */
+    record Renewal(long sent, long safeUntil) {}
 
     private final AcquireParameters parameters;
     private final AcquireLockResponse grant;
@@ -72,33 +88,25 @@ final class GrantedHold implements Hold {
         return (int) TimeUnit.NANOSECONDS.toMillis(limited + TimeUnit.MILLISECONDS.toNanos(1) - 1);
     }
 
-    @Override
-    public long token() {
+    long token() {
         return grant.getToken();
     }
 
-    @Override
-    public long grantedUntil() {
+    /** According to the grant, nobody else gets the lock before this time. */
+    long grantedUntil() {
         return grantedUntil;
     }
 
-    @Override
-    public Duration longestInterval() {
-        return LONGEST_INTERVAL;
-    }
-
-    @Override
-    public CompletableFuture<Renewal> renew(long deadline) {
+    /** Extends the lock by its ttl. A kept lock is only confirmed. */
+    CompletableFuture<Renewal> renew(long deadline) {
         return client.leader().hedge(deadline, node -> renewAt(node, RenewLockRequest.newBuilder()));
     }
 
-    @Override
-    public CompletableFuture<?> confirm(long deadline) {
-        return renew(deadline);
-    }
-
-    @Override
-    public CompletableFuture<Long> keep(long end, long deadline) {
+    /**
+     * Sets the lock to expire at {@code end}, but at most {@link #LONGEST_TIME} from now. The result is the time before which no other
+     * process gets the lock. After a failure, the old or the new expiry time may apply. Calls must not overlap.
+     */
+    CompletableFuture<Long> keep(long end, long deadline) {
         int sequence = ++keepSequence;
         longestNanos = Math.max(longestNanos, TimeUnit.MILLISECONDS.toNanos(keepMillis(end)));
         return client.leader()
@@ -141,8 +149,7 @@ final class GrantedHold implements Hold {
      * report its epoch counts as part of this cluster.
      */
     private <T> CompletableFuture<T> explain(Node node, Throwable failure) {
-        boolean notHeld = Futures.hasReason(failure, Reason.NOT_FOUND);
-        if (!notHeld && !Futures.hasReason(failure, Reason.UNSUPPORTED)) {
+        if (!Futures.hasReason(failure, Reason.NOT_FOUND)) {
             return CompletableFuture.failedFuture(failure);
         }
         return LeaderCalls.epoch(node)
@@ -151,8 +158,7 @@ final class GrantedHold implements Hold {
                     if (epoch.getEpochId() != 0) {
                         checkEpoch(node, epoch);
                     }
-                    return CompletableFuture.failedFuture(
-                            notHeld ? LockContext.lost("it has expired or was taken away") : failure);
+                    return CompletableFuture.failedFuture(lost("it has expired or was taken away"));
                 });
     }
 
@@ -171,13 +177,17 @@ final class GrantedHold implements Hold {
                 || !client.home().admits(own);
         if (restored || client.leader().areAllNodes(foreignNodes)) {
             clusterGone = true;
-            throw LockContext.lost(restored ? RESTORED : "all nodes belong to another cluster");
+            throw lost(restored ? RESTORED : "all nodes belong to another cluster");
         }
         throw LeaderCalls.otherCluster(node);
     }
 
-    @Override
-    public CompletableFuture<Void> release() {
+    private static MusterException lost(String why) {
+        return new MusterException(Reason.LEASE_UNKNOWN, Fate.NOT_APPLIED, why);
+    }
+
+    /** Releases the lock for good, with the retries of {@link LockContext#release}. A further call returns the same result. */
+    CompletableFuture<Void> release() {
         if (released == null) {
             released = clusterGone ? CompletableFuture.completedFuture(null) : sendRelease();
         }

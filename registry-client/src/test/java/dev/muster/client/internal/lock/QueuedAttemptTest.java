@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.client.internal.lock.service;
+package dev.muster.client.internal.lock;
 
 import static dev.muster.client.internal.Outcomes.done;
 import static dev.muster.client.internal.Outcomes.failure;
@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.client.MusterException;
 import dev.muster.client.MusterLock;
-import dev.muster.client.internal.lock.hold.HeldLock;
 import dev.muster.v1.AcquireLockRequest;
 import dev.muster.v1.Reason;
 import java.time.Duration;
@@ -17,7 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** How a client waits in the queue of a lock, and leaves it. */
-final class QueuedAttemptTest extends ServiceFixture {
+final class QueuedAttemptTest extends LockFixture {
     private static final Duration ROUND = TTL.dividedBy(3);
 
     /** Lets the wait of the next call pass, and refuses it. */
@@ -132,16 +131,6 @@ final class QueuedAttemptTest extends ServiceFixture {
     }
 
     @Test
-    void refusalThatWaitingCannotChangeEndsTheWait() {
-        var attempt = muster.client.lockAsync(BILLING.maxWait(HOUR));
-
-        node.nextAcquire().refuse(Reason.REASON_PERMISSION_DENIED);
-
-        assertThat(failure(attempt).reason()).isEqualTo(MusterException.Reason.PERMISSION_DENIED);
-        settle(0);
-    }
-
-    @Test
     void waitsDoNotHoldUpOtherCalls() {
         HeldLock lock = acquire(BILLING);
         int waits = 160;
@@ -157,21 +146,5 @@ final class QueuedAttemptTest extends ServiceFixture {
         done(closed);
         assertThat(node.acquires).noneMatch(call -> call.cancelled().isDone());
         assertThat(attempts).noneMatch(CompletableFuture::isDone);
-    }
-
-    @Test
-    void clientReturnsToTheServiceAfterAnUpgrade() {
-        var before = muster.client.lockAsync(BILLING.maxWait(HOUR));
-        node.nextAcquire().refuse(Reason.REASON_UNSUPPORTED);
-        node.fake.nextWatch();
-        before.cancel(false);
-
-        muster.loop.skip(Duration.ofSeconds(10));
-        var after = muster.client.lockAsync(BILLING);
-
-        until(() -> node.acquires.size() + other.acquires.size() == 1);
-        ScriptedNode asked = node.acquires.isEmpty() ? other : node;
-        asked.grant(asked.nextAcquire(), TTL);
-        assertThat(done(after).isHeld()).isTrue();
     }
 }

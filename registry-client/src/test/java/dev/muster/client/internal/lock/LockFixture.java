@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.client.internal.lock.service;
+package dev.muster.client.internal.lock;
 
 import static dev.muster.client.internal.Outcomes.done;
 import static org.awaitility.Awaitility.await;
@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.muster.client.LockRequest;
 import dev.muster.client.MusterLock;
 import dev.muster.client.internal.TestClient;
-import dev.muster.client.internal.lock.hold.HeldLock;
+import dev.muster.v1.Reason;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A client with a manual clock, and two scripted nodes. The client begins at the first one. */
 @Timeout(60)
-abstract class ServiceFixture {
+abstract class LockFixture {
     static final Duration TTL = Duration.ofSeconds(12);
     static final Duration RENEWAL = TTL.dividedBy(6);
     static final Duration MARGIN = TTL.dividedBy(3);
@@ -53,6 +53,19 @@ abstract class ServiceFixture {
         return lock;
     }
 
+    /** Advances the clock to the next renewal of a lock with a long ttl, and confirms it. No other call may be open. */
+    void renew(Duration ttl) {
+        muster.loop.advance(GrantedHold.LONGEST_INTERVAL);
+        node.confirm(node.nextRenewal(), ttl);
+        settle(0);
+    }
+
+    /** Advances the clock to the next renewal, and refuses it. */
+    void takeAway() {
+        muster.loop.advance(GrantedHold.LONGEST_INTERVAL);
+        node.nextRenewal().refuse(Reason.REASON_NOT_FOUND);
+    }
+
     /** Waits until the client has acted on all answers, and has exactly this number of calls open. */
     void settle(int open) {
         until(() -> {
@@ -64,6 +77,11 @@ abstract class ServiceFixture {
             }
             return true;
         });
+    }
+
+    /** Closes the client on a thread of its own, because that blocks. */
+    CompletableFuture<Void> closeClient() {
+        return CompletableFuture.runAsync(muster.client::close, task -> new Thread(task).start());
     }
 
     /** The calls that the client has begun, and whose end it has not received. */

@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.client.internal.lock.service;
+package dev.muster.client.internal.lock;
 
 import dev.muster.client.MusterException;
 import dev.muster.client.MusterException.Reason;
 import dev.muster.client.internal.connection.LeaderCalls;
 import dev.muster.client.internal.connection.UnaryCalls.Node;
-import dev.muster.client.internal.lock.hold.AcquireParameters;
-import dev.muster.client.internal.lock.hold.Attempt;
-import dev.muster.client.internal.lock.hold.HeldLock;
-import dev.muster.client.internal.lock.hold.Hold;
-import dev.muster.client.internal.lock.hold.LockContext;
 import dev.muster.client.internal.loop.Backoff;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.v1.AcquireLockRequest;
@@ -31,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * node has to answer. Each round is a hedged call, and all calls send the same contender id, so that the waiter keeps its place in the
  * queue between them.
  */
-public final class QueuedAttempt implements Attempt {
+final class QueuedAttempt {
     /** The length of a round at a node that has not answered recently. */
     static final Duration FIRST_ROUND = Duration.ofMillis(250);
 
@@ -52,7 +47,7 @@ public final class QueuedAttempt implements Attempt {
     private final LockContext client;
     private final EventLoop loop;
     private final Backoff backoff;
-    private final CompletableFuture<Hold> result = new CompletableFuture<>();
+    private final CompletableFuture<GrantedHold> result = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     private @Nullable CompletableFuture<?> round;
@@ -64,7 +59,7 @@ public final class QueuedAttempt implements Attempt {
 
     private record Grant(AcquireLockResponse answer, long safeUntil) {}
 
-    public QueuedAttempt(AcquireParameters parameters, String contender, LockContext client) {
+    QueuedAttempt(AcquireParameters parameters, String contender, LockContext client) {
         this.parameters = parameters;
         this.contender = contender;
         this.client = client;
@@ -72,24 +67,23 @@ public final class QueuedAttempt implements Attempt {
         this.backoff = new Backoff(client.random(), () -> 1);
     }
 
-    @Override
-    public CompletableFuture<Hold> result() {
+    /** Returns the hold, or a {@code MusterException}. Cancelling the future aborts the attempt. */
+    CompletableFuture<GrantedHold> result() {
         return result;
     }
 
-    @Override
-    public CompletableFuture<Void> ended() {
+    /** Completes when the attempt has a result, and has released everything in the registry that is not part of that result. */
+    CompletableFuture<Void> ended() {
         return ended;
     }
 
-    @Override
-    public void start() {
+    void start() {
         loop.whenDone(result, (hold, failure) -> finished(hold != null));
         nextRound();
     }
 
-    @Override
-    public void abort() {
+    /** Gives up after a restart of the client. Releases what the attempt may have acquired, also if it has a result. */
+    void abort() {
         result.cancel(false);
         finished(false);
     }
@@ -162,7 +156,7 @@ public final class QueuedAttempt implements Attempt {
         // If other calls may still acquire the lock, the later release names the contender id and not the handle of
         // this grant. That also stops a delayed copy of the acquire request.
         ReleaseLockRequest release = openCalls > 1 ? release() : release(grant.answer());
-        Hold hold = new GrantedHold(parameters, grant.answer(), grant.safeUntil(), release, client);
+        GrantedHold hold = new GrantedHold(parameters, grant.answer(), grant.safeUntil(), release, client);
         if (HeldLock.isUsable(hold, parameters.ttl(), loop.nanoTime())) {
             result.complete(hold);
         } else {

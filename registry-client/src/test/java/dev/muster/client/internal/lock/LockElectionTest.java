@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.client.internal.lock.legacy;
+package dev.muster.client.internal.lock;
 
 import static dev.muster.client.internal.Outcomes.done;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,10 +20,6 @@ final class LockElectionTest extends LockFixture {
     private final CompletableFuture<Void> workEnded = new CompletableFuture<>();
     private volatile Runnable work = () -> {};
 
-    LockElectionTest() {
-        super(1);
-    }
-
     @AfterEach
     void endWork() {
         workEnded.complete(null);
@@ -43,10 +39,16 @@ final class LockElectionTest extends LockFixture {
                 workEnded.join();
             }
         });
-        showHolders();
-        until(() -> node.received.contains(LockNode.Call.REGISTER));
-        settle();
+        node.grant(node.nextAcquire(), LockRequest.DEFAULT_TTL);
+        settle(0);
         return election;
+    }
+
+    private void awaitNextAttempt() {
+        until(() -> {
+            muster.loop.advance(openCalls() == 0 ? Duration.ofSeconds(1) : Duration.ZERO);
+            return !node.acquires.isEmpty();
+        });
     }
 
     private void awaitCalls(String... expected) {
@@ -54,7 +56,7 @@ final class LockElectionTest extends LockFixture {
     }
 
     private void assertThatTheLossComesBeforeTheRelease() {
-        until(() -> calls.contains("lost") || registry.holder().isEmpty());
+        until(() -> calls.contains("lost") || !node.releases.isEmpty());
         assertThat(calls).containsExactly("elected", "lost");
     }
 
@@ -74,14 +76,16 @@ final class LockElectionTest extends LockFixture {
     void candidateLearnsNothingOfALockThatIsLostBeforeItIsTold() {
         CompletableFuture<Void> threadsRun = muster.loop.delayWorkers();
         Election election = elect();
-        stream.snapshot(watch, 9);
-        until(() -> registry.holder().isEmpty());
+        takeAway();
+        settle(0);
 
         threadsRun.complete(null);
+        node.release();
+        awaitNextAttempt();
+        node.grant(node.nextAcquire(), LockRequest.DEFAULT_TTL);
 
         until(() -> election.isLeader() && calls.contains("elected"));
         assertThat(calls).containsExactly("elected");
-        assertThat(registry.holder()).isPresent();
     }
 
     @Test
@@ -89,17 +93,15 @@ final class LockElectionTest extends LockFixture {
         Election election = elect();
         awaitCalls("elected");
 
-        CompletableFuture<Void> closed =
-                CompletableFuture.runAsync(muster.client::close, task -> new Thread(task).start());
+        CompletableFuture<Void> closed = closeClient();
 
         assertThatTheLossComesBeforeTheRelease();
         assertThat(election.isLeader()).isFalse();
-        pass(Duration.ofSeconds(2), 1);
-        assertThat(registry.holder()).isPresent();
+        renew(LockRequest.DEFAULT_TTL);
 
         workEnded.complete(null);
+        node.release();
         done(closed);
-        assertThat(registry.holder()).isEmpty();
     }
 
     @Test
@@ -110,15 +112,13 @@ final class LockElectionTest extends LockFixture {
         elect();
         awaitCalls("elected");
 
-        CompletableFuture<Void> closed =
-                CompletableFuture.runAsync(muster.client::close, task -> new Thread(task).start());
+        CompletableFuture<Void> closed = closeClient();
         assertThatTheLossComesBeforeTheRelease();
-        pass(Duration.ofSeconds(2), 1);
-        assertThat(registry.holder()).isPresent();
+        renew(LockRequest.DEFAULT_TTL);
 
         begun.complete(null);
+        node.release();
         done(closed);
-        assertThat(registry.holder()).isEmpty();
     }
 
     @Test
@@ -129,16 +129,14 @@ final class LockElectionTest extends LockFixture {
         elect();
 
         assertThatTheLossComesBeforeTheRelease();
-        settle();
-        assertThat(registry.holder()).isPresent();
+        renew(LockRequest.DEFAULT_TTL);
 
         work = () -> {};
         workEnded.complete(null);
-        until(() -> registry.holder().isEmpty());
-        until(() -> {
-            pass(Duration.ofSeconds(1), 1);
-            return calls.equals(List.of("elected", "lost", "elected"));
-        });
+        node.release();
+        awaitNextAttempt();
+        node.grant(node.nextAcquire(), LockRequest.DEFAULT_TTL);
+        awaitCalls("elected", "lost", "elected");
     }
 
     @Test
@@ -149,9 +147,12 @@ final class LockElectionTest extends LockFixture {
         elect();
         assertThatTheLossComesBeforeTheRelease();
 
-        pass(LockRequest.DEFAULT_TTL, 6);
+        for (long i = 1; i < LockRequest.DEFAULT_TTL.dividedBy(GrantedHold.LONGEST_INTERVAL); i++) {
+            renew(LockRequest.DEFAULT_TTL);
+        }
+        muster.loop.advance(GrantedHold.LONGEST_INTERVAL);
 
-        assertThat(registry.holder()).isEmpty();
+        assertThat(node.release().getHandle()).isEqualTo(ScriptedNode.HANDLE);
     }
 
     @Test
@@ -159,10 +160,11 @@ final class LockElectionTest extends LockFixture {
         Election election = elect();
         awaitCalls("elected");
 
-        election.close();
+        CompletableFuture<Void> closed = ((LockElection) election).closeAsync();
 
         assertThat(election.isLeader()).isFalse();
-        assertThat(registry.holder()).isEmpty();
+        node.release();
+        done(closed);
         assertThat(calls).containsExactly("elected");
     }
 }

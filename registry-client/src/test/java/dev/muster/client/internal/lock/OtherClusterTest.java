@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.client.internal.lock.service;
+package dev.muster.client.internal.lock;
 
 import static dev.muster.client.internal.Outcomes.done;
 import static dev.muster.client.internal.Outcomes.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.client.MusterException;
-import dev.muster.client.internal.lock.hold.HeldLock;
 import dev.muster.v1.Reason;
 import dev.muster.v1.StatusResponse;
 import java.time.Duration;
@@ -14,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Locks while a node belongs to a cluster that was replaced, to a successor, or to another installation. */
-final class OtherClusterTest extends ServiceFixture {
+final class OtherClusterTest extends LockFixture {
     /** Makes the client use epoch 2, and then lets the first node belong to the cluster that it has replaced. */
     private void meetSuccessor() {
         node.belongTo(2, 2);

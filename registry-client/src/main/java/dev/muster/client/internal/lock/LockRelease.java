@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.client.internal.lock.hold;
+package dev.muster.client.internal.lock;
 
 import dev.muster.client.MusterException;
 import dev.muster.client.MusterException.Reason;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.client.internal.lock.service;
+package dev.muster.client.internal.lock;
 
 import static dev.muster.client.internal.Outcomes.done;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-final class LockAdminTest extends ServiceFixture {
+final class LockAdminTest extends LockFixture {
     private static <T> CompletableFuture<T> inThread(Supplier<T> call) {
         return CompletableFuture.supplyAsync(call, task -> new Thread(task).start());
     }

@@ -1,13 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.client.internal.lock.hold;
+package dev.muster.client.internal.lock;
 
-import dev.muster.client.MusterException;
-import dev.muster.client.MusterException.Fate;
-import dev.muster.client.MusterException.Reason;
 import dev.muster.client.internal.connection.ConnectionComponents;
 import dev.muster.client.internal.connection.HomeCluster;
 import dev.muster.client.internal.connection.LeaderCalls;
-import dev.muster.client.internal.connection.UnaryCalls;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.loop.RestartingLoop;
 import java.time.Duration;
@@ -28,25 +24,21 @@ public record LockContext(
     /** The maximum duration of one hedged call. It limits how many calls can pile up at a silent node. */
     private static final Duration LONGEST_RACE = Duration.ofSeconds(10);
 
-    public UnaryCalls calls() {
-        return connections.get().calls();
+    LeaderCalls leader() {
+        return connections.get().calls().leader();
     }
 
-    public LeaderCalls leader() {
-        return calls().leader();
-    }
-
-    public HomeCluster home() {
+    HomeCluster home() {
         return connections.get().home();
     }
 
     /** Returns the deadline for the next hedged call of an operation that can be repeated until {@code limit}. */
-    public long callDeadline(long limit) {
+    long callDeadline(long limit) {
         return callDeadline(loop.nanoTime(), limit);
     }
 
     /** Like {@link #callDeadline(long)}, for an operation whose answer is not due before {@code due}. */
-    public long callDeadline(long due, long limit) {
+    long callDeadline(long due, long limit) {
         return Math.min(limit, due + LONGEST_RACE.toNanos());
     }
 
@@ -55,13 +47,8 @@ public record LockContext(
      * completes when the registry has answered, or the request timeout has passed. Without an answer, the call is retried in the
      * background as long as {@code useful} returns true.
      */
-    public CompletableFuture<Void> release(
+    CompletableFuture<Void> release(
             String lock, LongFunction<CompletableFuture<?>> hedged, BooleanSupplier useful) {
         return new LockRelease(loop, requestTimeout, lock, hedged, useful).start();
-    }
-
-    /** Returns the exception with which an operation of a {@link Hold} fails if the lock is lost. */
-    public static MusterException lost(String why) {
-        return new MusterException(Reason.LEASE_UNKNOWN, Fate.NOT_APPLIED, why);
     }
 }

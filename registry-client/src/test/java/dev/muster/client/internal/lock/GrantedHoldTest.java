@@ -1,19 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.client.internal.lock.service;
+package dev.muster.client.internal.lock;
 
 import static dev.muster.client.internal.Outcomes.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.client.Candidate;
 import dev.muster.client.LockRequest;
-import dev.muster.client.internal.lock.hold.HeldLock;
 import dev.muster.v1.Reason;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** How a client renews, keeps and loses a lock that the service has granted. */
-final class GrantedHoldTest extends ServiceFixture {
+final class GrantedHoldTest extends LockFixture {
     @Test
     void timeOfARenewalCountsFromItsSending() {
         HeldLock lock = acquire(BILLING);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.client.internal.lock.service;
+package dev.muster.client.internal.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.client.internal.lock.legacy;
+package dev.muster.client.internal.lock;
 
 import static dev.muster.client.internal.Outcomes.failure;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,20 +15,17 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A refusal that waiting cannot change ends an attempt at once, and names its cause. */
 final class RefusalTest extends LockFixture {
-    RefusalTest() {
-        super(1);
-    }
-
     @ParameterizedTest
     @EnumSource(names = {"REASON_PERMISSION_DENIED", "REASON_UNAUTHENTICATED", "REASON_INVALID"})
     void refusalEndsTheWait(Reason reason) {
-        node.before = call -> {
-            throw FakeRegistry.refusal(reason);
-        };
+        var attempt = muster.client.lockAsync(BILLING.maxWait(Duration.ofHours(1)));
 
-        var refusal = failure(muster.client.lockAsync(BILLING.maxWait(Duration.ofHours(1))));
+        node.nextAcquire().refuse(reason);
+
+        var refusal = failure(attempt);
 
         assertThat("REASON_" + refusal.reason()).isEqualTo(reason.name());
+        settle(0);
     }
 
     @Test
@@ -47,6 +44,6 @@ final class RefusalTest extends LockFixture {
                     .withMessageContainingAll('"' + name + '"', "letters, digits");
             assertThatIllegalArgumentException().isThrownBy(() -> muster.client.lock(name, Duration.ZERO));
         }
-        assertThat(node.received).isEmpty();
+        assertThat(openCalls()).isZero();
     }
 }
