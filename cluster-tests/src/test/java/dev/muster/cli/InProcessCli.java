@@ -1,18 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli;
 
+import dev.muster.cli.context.Connector;
+import dev.muster.host.StopSignal;
 import dev.muster.cli.output.Console;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.Writer;
-import java.lang.reflect.Constructor;
-import java.lang.reflect.Field;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
 import picocli.CommandLine;
 
 /**
@@ -54,54 +50,13 @@ public final class InProcessCli {
 
     /** Returns the command line model with all subcommands. */
     public static CommandLine model() {
-        Program program = program(Map.of(), new StringWriter(), new StringWriter(), new CompletableFuture<>());
-        Object commands = call(() -> {
-            Field field = Program.class.getDeclaredField("commands");
-            field.setAccessible(true);
-            return field.get(program);
-        });
-        // Up to 0.3.0, a program has the whole model from the start.
-        return commands instanceof CommandLine model ? model : program.model();
+        return program(Map.of(), new StringWriter(), new StringWriter(), new CompletableFuture<>()).model();
     }
 
-    /**
-     * Uses reflection, because fixtures are also recorded with the jars of earlier releases. Up to 0.3.0, the types of the
-     * connector and of the stop signal are in another package, and are not public.
-     */
-    private static Program program(
-            Map<String, String> environment, Writer out, Writer err, CompletableFuture<Void> stop) {
+    private static Program program(Map<String, String> environment, Writer out, Writer err, CompletableFuture<Void> stop) {
+        StopSignal signal = new StopSignal();
+        var _ = stop.thenRun(signal::request);
         Console console = new Console(new PrintWriter(out), new PrintWriter(err));
-        Constructor<?> program = Program.class.getDeclaredConstructors()[0];
-        Class<?> connectorType = program.getParameterTypes()[2];
-        Class<?> signalType = program.getParameterTypes()[3];
-        Method connect = method(connectorType, "connectToRegistry");
-        Object connector = Proxy.newProxyInstance(
-                connectorType.getClassLoader(),
-                new Class<?>[] {connectorType},
-                (proxy, method, arguments) -> call(() -> connect.invoke(null, arguments)));
-        Object signal = call(() -> signalType.getDeclaredConstructor().newInstance());
-        var _ = stop.thenRun(() -> call(() -> method(signalType, "request").invoke(signal)));
-        LongSupplier nanoTime = System::nanoTime;
-        return (Program) call(() -> program.newInstance(environment, console, connector, signal, nanoTime));
-    }
-
-    private static Method method(Class<?> type, String name) {
-        return Arrays.stream(type.getDeclaredMethods())
-                .filter(method -> method.getName().equals(name))
-                .findFirst()
-                .orElseThrow();
-    }
-
-    private interface ReflectiveCall {
-        Object run() throws ReflectiveOperationException;
-    }
-
-    /** Throws what the called code has thrown. */
-    private static Object call(ReflectiveCall call) {
-        try {
-            return call.run();
-        } catch (ReflectiveOperationException e) {
-            throw e.getCause() instanceof RuntimeException thrown ? thrown : new IllegalStateException(e);
-        }
+        return new Program(environment, console, Connector::connectToRegistry, signal, System::nanoTime);
     }
 }

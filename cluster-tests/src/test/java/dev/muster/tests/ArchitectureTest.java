@@ -18,7 +18,7 @@ final class ArchitectureTest {
             .and()
             .doNotHaveSimpleName("EmbeddedNode")
             .and()
-            .resideOutsideOfPackages("dev.muster.testing.simulation..", "dev.muster.testing.oldlocks")
+            .resideOutsideOfPackage("dev.muster.testing.simulation..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(

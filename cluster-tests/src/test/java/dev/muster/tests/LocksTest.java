@@ -8,8 +8,6 @@ import static org.awaitility.Awaitility.await;
 import dev.muster.client.Candidate;
 import dev.muster.client.Change;
 import dev.muster.client.Election;
-import dev.muster.client.EventQuery;
-import dev.muster.client.EventType;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.LockRequest;
 import dev.muster.client.LockStatus;
@@ -18,12 +16,10 @@ import dev.muster.client.MusterException;
 import dev.muster.client.MusterLock;
 import dev.muster.server.testing.MusterTestServer;
 import dev.muster.testing.Timed;
-import dev.muster.testing.oldlocks.OldLockClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -184,10 +180,6 @@ final class LocksTest {
         assertThat(times.get(times.size() / 2)).as("median of %s", times).isLessThan(Duration.ofMillis(100));
     }
 
-    private long watches() {
-        return first.cluster().status().get(0).answer().orElseThrow().watches();
-    }
-
     private int waiters() {
         return first.lockAdmin()
                 .list()
@@ -211,41 +203,6 @@ final class LocksTest {
                 .filteredOn(CompletableFuture::isDone)
                 .singleElement()
                 .matches(next -> next.join().isHeld());
-    }
-
-    /** If all of them tried at once, there would be hundreds of leases. */
-    @Test
-    @Tag("system")
-    void fewOfManyWatchingClientsTryWhenALockIsReleased() {
-        try (MusterClient watching =
-                OldLockClients.connect("watching", List.of(registry.endpoint()), SOON, Optional.empty())) {
-            assertThatFewTry(watching);
-        }
-    }
-
-    private void assertThatFewTry(MusterClient watching) {
-        MusterLock held = watching.lock("jobs", Duration.ZERO);
-        List<CompletableFuture<MusterLock>> waiting = IntStream.range(0, 1_000)
-                .mapToObj(i -> watching.lockAsync(LockRequest.of("jobs").maxWait(Duration.ofMinutes(1))))
-                .toList();
-        await().atMost(SOON).until(() -> watches() > 1_000);
-        long before = grantedLeases();
-
-        long released = System.nanoTime();
-        held.close();
-
-        CompletableFuture.anyOf(waiting.toArray(CompletableFuture[]::new)).join();
-        long tries = grantedLeases() - before;
-        // The tries are spread over 10 s, and go on until the client has seen the new holder.
-        long due = Duration.ofNanos(System.nanoTime() - released).toMillis() / 10;
-        assertThat(tries).isBetween(1L, 50 + due);
-        waiting.forEach(each -> each.cancel(false));
-    }
-
-    private long grantedLeases() {
-        return first.events()
-                .list(EventQuery.all().types(EventType.LEASE_GRANTED))
-                .count();
     }
 
     @Test

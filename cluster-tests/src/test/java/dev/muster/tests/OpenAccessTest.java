@@ -29,7 +29,7 @@ final class OpenAccessTest {
     private static final Pattern COMMAND = Pattern.compile("'muster ([^']+)'");
 
     @Test
-    void clusterOfLevel1IsRestrictedByTheRemedy(@TempDir Path folder) throws Exception {
+    void restoredBackupOfLevel1IsRestrictedByTheRemedy(@TempDir Path folder) throws Exception {
         Path backup = folder.resolve("backup");
         try (FileSystem zip =
                 FileSystems.newFileSystem(Path.of("src/test/resources/compatibility/0.1.0/backup-saved.zip"))) {

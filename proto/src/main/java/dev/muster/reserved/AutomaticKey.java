@@ -21,12 +21,6 @@ import org.jspecify.annotations.Nullable;
  * @param nonce a random text that distinguishes the writes with this position
  */
 public record AutomaticKey(long epochId, long revision, String nonce) {
-    /**
-     * The feature level that introduces automatic keys. Below it, the registry treats one like any idempotency key that an application
-     * has chosen.
-     */
-    public static final int FEATURE_LEVEL = FeatureLevels.AUTOMATIC_IDEMPOTENCY_KEYS;
-
     private static final String PREFIX = "muster-auto:";
     private static final Pattern FORM = Pattern.compile(PREFIX + "([0-9a-f]{16}):([0-9]{1,18}):([0-9a-f-]+)");
 

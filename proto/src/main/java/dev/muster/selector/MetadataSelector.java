@@ -25,9 +25,7 @@ import java.util.Set;
  * Keys and values are compared exactly. A value may be empty. Inside them, a backslash precedes each comma, equals sign, exclamation
  * mark, space and backslash, and no other character. So {@code a==b} and {@code a=b, c=d} are errors, and do not silently select nothing.
  *
- * <p>Fields have their own operators, and not reserved key names, because any name, even one with a prefix, can be a metadata key. A node
- * of release 0.5.0 would treat a reserved name as a metadata key, and wrongly confirm that it has applied the selector. With these
- * operators, it refuses the selector instead.
+ * <p>Fields have their own operators, and not reserved key names, because any name, even one with a prefix, can be a metadata key.
  */
 public final class MetadataSelector {
     public static final int MAX_CHARS = 1024;

@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.status;
 
-import dev.muster.v1.Error;
-import dev.muster.v1.ErrorKind;
 import dev.muster.v1.Event;
 import dev.muster.v1.EventType;
-import dev.muster.v1.Reason;
 import dev.muster.v1.Restore;
 import dev.muster.v1.UpdateKind;
 import java.util.Optional;
@@ -14,12 +11,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads those details of events and errors on which the behaviour of programs depends. From feature level 5 on, each detail has a field
- * of its own. Older nodes and older events have it only in their message text, whose wording no longer changes. No other class may base a
+ * Reads those details of events on which the behaviour of programs depends. Each detail has a field of its own.
+ * Events that were stored below feature level 5 have it only in their text. No other class may base a
  * decision on the message text of a node. Stateless.
- *
- * <p>The clients for Python and Node.js have one function for the same purpose. The cause text of a {@code RESTORED} event keeps its
- * wording at every feature level, because clients up to release 0.4.0 parse it.
  */
 public final class EventAndErrorDetails {
     private static final Pattern RESTORE = Pattern.compile(
@@ -65,32 +59,5 @@ public final class EventAndErrorDetails {
         }
         return event.getType() == EventType.EVENT_TYPE_INSTANCE_UPDATED
                 && !event.getCause().equals(REGISTERED_AGAIN);
-    }
-
-    /** Returns the kind of the error; {@code UNSPECIFIED} if it has none that this release knows. */
-    public static ErrorKind kind(Error error) {
-        if (error.getKind() == ErrorKind.UNRECOGNIZED) {
-            return ErrorKind.ERROR_KIND_UNSPECIFIED;
-        }
-        if (error.getKind() != ErrorKind.ERROR_KIND_UNSPECIFIED) {
-            return error.getKind();
-        }
-        if (error.getReason() == Reason.REASON_PERMISSION_DENIED) {
-            return ErrorKind.ERROR_KIND_MISSING_PERMISSION;
-        }
-        return error.getReason() == Reason.REASON_NOT_FOUND
-                        && error.getMessage().startsWith("lock ")
-                ? ErrorKind.ERROR_KIND_LOCK_NOT_HELD
-                : ErrorKind.ERROR_KIND_UNSPECIFIED;
-    }
-
-    /**
-     * Returns whether a node of release 0.2.0 or 0.3.0 has ended the whole watch stream because the caller may not read this service.
-     * Later releases end only the watch of that service.
-     */
-    public static boolean endsStreamFor(Error end, String namespace, String service) {
-        return end.getReason() == Reason.REASON_PERMISSION_DENIED
-                && end.getKind() == ErrorKind.ERROR_KIND_UNSPECIFIED
-                && end.getMessage().contains(" on service " + namespace + "/" + service + ";");
     }
 }

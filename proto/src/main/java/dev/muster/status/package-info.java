@@ -6,7 +6,7 @@
  * <h2>Programs decide by fields, and texts are for people</h2>
  *
  * <p>Events and errors have a field for each detail that a program needs, so better wording changes no behaviour.
- * {@code EventAndErrorDetails} reads the field, or the text of an older node.
+ * {@code EventAndErrorDetails} reads the field, or the text of an event that was stored without it.
  *
  * <p>Rejected alternative: a new error reason for each kind of refusal. Released clients treat an unknown reason as a failure that does
  * not come from a registry.

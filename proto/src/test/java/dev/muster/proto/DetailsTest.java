@@ -24,8 +24,6 @@ final class DetailsTest {
             "epoch 365 begins with revision 8 of epoch 1 of cluster a; sessions that ended with that: 0; locks: 2";
     private static final String JUMPED = "the leader's clock went from 10 to 9000000 ms; taken as 3600010";
     private static final String REGISTERED_AGAIN = "registered again with other data";
-    private static final String DENIED =
-            "principal a lacks the permission READ on service default/web; nothing was executed";
 
     @Test
     void restoreHasItsOrigin() {
@@ -73,42 +71,6 @@ final class DetailsTest {
         assertThat(isInPlace("other words", UpdateKind.UPDATE_KIND_REDEPLOYED)).isFalse();
         assertThat(EventAndErrorDetails.isUpdateInPlace(
                         event(EventType.EVENT_TYPE_INSTANCE_REPLACED, "updated").build()))
-                .isFalse();
-    }
-
-    @Test
-    void errorHasItsKind() {
-        ErrorKind lock = ErrorKind.ERROR_KIND_LOCK_NOT_HELD;
-
-        assertThat(EventAndErrorDetails.kind(error(Reason.REASON_NOT_FOUND, "lock a: nobody holds it")
-                        .build()))
-                .isEqualTo(lock);
-        assertThat(EventAndErrorDetails.kind(error(Reason.REASON_NOT_FOUND, "other words")
-                        .setKind(lock)
-                        .build()))
-                .isEqualTo(lock);
-        assertThat(EventAndErrorDetails.kind(
-                        error(Reason.REASON_PERMISSION_DENIED, DENIED).build()))
-                .isEqualTo(ErrorKind.ERROR_KIND_MISSING_PERMISSION);
-        assertThat(EventAndErrorDetails.kind(
-                        error(Reason.REASON_CONFLICT, "lock a: held").build()))
-                .isEqualTo(ErrorKind.ERROR_KIND_UNSPECIFIED);
-        assertThat(EventAndErrorDetails.kind(error(Reason.REASON_NOT_FOUND, "lock a")
-                        .setKindValue(999)
-                        .build()))
-                .isEqualTo(ErrorKind.ERROR_KIND_UNSPECIFIED);
-    }
-
-    @Test
-    void onlyOldNodesEndAStreamForOneService() {
-        Error.Builder denial = error(Reason.REASON_PERMISSION_DENIED, DENIED);
-
-        assertThat(EventAndErrorDetails.endsStreamFor(denial.build(), "default", "web"))
-                .isTrue();
-        assertThat(EventAndErrorDetails.endsStreamFor(denial.build(), "default", "we"))
-                .isFalse();
-        denial.setKind(ErrorKind.ERROR_KIND_MISSING_PERMISSION);
-        assertThat(EventAndErrorDetails.endsStreamFor(denial.build(), "default", "web"))
                 .isFalse();
     }
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  * Compares the schema with its recorded version in {@code src/test/resources/baseline.desc}.
  *
  * <p>{@code ./mvnw -pl proto test -Dproto.baseline.update=true} records additions. It fails for incompatible changes.
- * Before the first release, such a change could be recorded by deleting the file. That is no longer allowed.
+ * Only a call between nodes that the previous release does not need may be removed, by deleting the file first.
  */
 final class SchemaCompatibilityTest {
     private static final String UPDATE = "proto.baseline.update";

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * keyspace.
  *
  * <p>A restore also undoes each change of access. These changes are reported separately, in an
- * {@code AccessBackupNeed}, because programs of release 0.7.0 attribute every {@code BackupNeed} to keyspaces.
+ * {@code AccessBackupNeed}.
  * Detecting them needs no events: the fingerprint of the access rules covers all of them.
  */
 public final class CriticalChanges {

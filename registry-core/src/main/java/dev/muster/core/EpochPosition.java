@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core;
 
-import dev.muster.reserved.FeatureLevels;
 import java.util.Optional;
 
 /**
@@ -36,7 +35,7 @@ public record EpochPosition(long ordinal, long revision) {
     /** Returns the first position of a cluster that is restored from the backup at this time of its leader's clock. */
     public static EpochPosition afterRestore(RegistryState backup, long timeMillis) {
         EpochPosition next = new EpochPosition(backup.epochOrdinal() + 1, backup.revision() + 1);
-        if (backup.featureLevel() < FeatureLevels.FAIR_LOCKS) {
+        if (!backup.pastRules().hasSafeRestores()) {
             return next;
         }
         // Without a usable clock the position rises at least above that of the backup.

@@ -12,13 +12,9 @@ import dev.muster.reserved.FeatureLevels;
  */
 public final class Limits {
     /**
-     * The highest feature level that this version supports. The active level is part of the state. Releases 0.1.0 to 0.6.0
-     * have the levels 1 to 6, so the behaviour at these levels never changes. New behaviour begins with level 7.
+     * The highest feature level that this version supports. The active level is part of the state.
      */
     public static final int FEATURE_LEVEL = FeatureLevels.NEWEST;
-
-    /** From this feature level on, events and errors have structured fields for details that earlier levels give only in their texts. */
-    public static final int DETAILS_FEATURE_LEVEL = FeatureLevels.DETAILS;
 
     /** Maximum length of a namespace, a service name and an instance id. */
     public static final int MAX_NAME_CHARS = 128;

@@ -4,7 +4,6 @@ package dev.muster.core;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
-import dev.muster.reserved.FeatureLevels;
 
 /**
  * The names of locks. A lock is the instance {@code holder} of a service in
@@ -13,9 +12,6 @@ import dev.muster.reserved.FeatureLevels;
 public final class LockInstanceNames {
     public static final String NAMESPACE = ServiceName.LOCKS_NAMESPACE;
     public static final String HOLDER = "holder";
-
-    /** The feature level from which the registry knows that these instances are locks. */
-    public static final int FEATURE_LEVEL = FeatureLevels.FAIR_LOCKS;
 
     /** The metadata key whose value describes the holder. */
     public static final String OWNER = "owner";

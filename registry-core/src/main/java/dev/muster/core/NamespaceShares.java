@@ -5,7 +5,6 @@ import dev.muster.core.catalog.NamespaceSizes;
 import dev.muster.core.collect.HeapBytes;
 import dev.muster.core.collect.OrderedMap;
 import dev.muster.core.hash.Fingerprint;
-import dev.muster.reserved.FeatureLevels;
 
 /**
  * The division of the {@link Quota} among namespaces: the per-namespace quotas and the baseline. Empty below feature
@@ -16,8 +15,6 @@ import dev.muster.reserved.FeatureLevels;
  * one that leaks.
  */
 public final class NamespaceShares {
-    public static final int FEATURE_LEVEL = FeatureLevels.NAMESPACE_SHARES;
-
     public static final NamespaceShares NONE = new NamespaceShares(OrderedMap.empty(), 0, NamespaceSizes.EMPTY);
 
     /** The value of {@code Error.quota} if the quota of a namespace refuses a write. */

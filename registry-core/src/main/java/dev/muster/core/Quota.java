@@ -2,7 +2,6 @@
 package dev.muster.core;
 
 import dev.muster.core.hash.Fingerprint;
-import dev.muster.reserved.FeatureLevels;
 
 /**
  * The limit for the memory of the state. It is part of the state from feature level 5 on, and is compared with {@link
@@ -19,8 +18,6 @@ import dev.muster.reserved.FeatureLevels;
  * @param byOperator whether an operator has set the quota; otherwise it follows the heaps of the members
  */
 public record Quota(long bytes, long reserveFrom, boolean byOperator) {
-    public static final int FEATURE_LEVEL = FeatureLevels.MEMORY_QUOTA;
-
     /** The quota of a cluster that has none yet. It admits everything. */
     public static final Quota NONE = new Quota(0, 0, false);
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core;
 
+import dev.muster.core.replay.PastRules;
 import dev.muster.core.access.AccessControl;
 import dev.muster.core.catalog.Catalog;
 import dev.muster.core.catalog.InstanceRecord;
@@ -108,6 +109,11 @@ public final class RegistryState {
     /** The active feature level. */
     public int featureLevel() {
         return featureLevel;
+    }
+
+    /** Returns how the active feature level differs from the present. */
+    public PastRules pastRules() {
+        return PastRules.at(featureLevel);
     }
 
     /** The revision, which rises by one with each command that changes something. A restore can set it; see {@link EpochPosition}. */
@@ -236,7 +242,7 @@ public final class RegistryState {
      * results must not be evicted early, so nobody could free a quota that they have filled.
      */
     private static long countedBytes(int featureLevel, KeyedResults results) {
-        return featureLevel < NamespaceShares.FEATURE_LEVEL ? results.heapBytes() : 0;
+        return PastRules.at(featureLevel).hasNamespaceShares() ? 0 : results.heapBytes();
     }
 
     /** The heap that the stored results of idempotency keys take without counting against the quota. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core;
 
+import dev.muster.core.replay.PastRules;
 import dev.muster.core.event.OpenPair;
 import dev.muster.core.keyspace.KeyspaceSpec;
 import dev.muster.core.keyspace.Uint128;
@@ -42,7 +43,7 @@ public final class Rejection extends RuntimeException {
      */
     public Result toResult(int featureLevel) {
         Error.Builder known = error.toBuilder();
-        if (featureLevel < Limits.DETAILS_FEATURE_LEVEL) {
+        if (!PastRules.at(featureLevel).hasDetails()) {
             known.clearKind();
         }
         return Result.newBuilder().setError(known).build();

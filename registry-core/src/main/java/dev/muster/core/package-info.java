@@ -16,7 +16,7 @@
  * map, so taking it copies nothing.
  *
  * <p>Nodes report their heap sizes in their status, and on the leader {@code DefaultQuota#run} proposes
- * {@code SetQuota}. While the state has no quota, {@code LeaderQuota#submit} refuses growth before it reaches the log.
+ * {@code SetQuota}.
  *
  * <h2>The size of the history</h2>
  *

@@ -133,17 +133,6 @@ final class QuotaTest {
         assertThat(state.quota().bytes()).isEqualTo(lowered);
     }
 
-    @Test
-    void quotaOutsideTheStateRefusesTheSame() {
-        Quota quota = state.quota();
-        RegistryState unlimited = state.toBuilder().quota(Quota.NONE).build();
-
-        assertThat(Registry.quotaRefusal(unlimited, TranscriptLanguage.parse(state, "register web/new"), quota))
-                .isEqualTo(apply("register web/new"));
-        assertThat(Registry.quotaRefusal(unlimited, TranscriptLanguage.parse(state, "deregister web/none"), quota))
-                .isNull();
-    }
-
     /** Returns how many commands were accepted before the quota refused one. */
     private int untilRefused(IntFunction<String> line) {
         for (int i = 0; i < 10_000; i++) {

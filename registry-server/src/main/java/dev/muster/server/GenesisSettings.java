@@ -5,7 +5,6 @@ import dev.muster.config.node.TlsMode;
 import dev.muster.core.Limits;
 import dev.muster.internal.v1.Genesis;
 import dev.muster.internal.v1.Settings;
-import dev.muster.reserved.FeatureLevels;
 import dev.muster.server.config.ServerConfig;
 import dev.muster.server.memory.HeapShares;
 
@@ -32,13 +31,11 @@ final class GenesisSettings {
                 .setHoldMillis((int) expiry.hold().toMillis())
                 .build();
         boolean restricts = config.tls().mode() == TlsMode.REQUIRE;
-        // Each release that has TLS also has access control, so no founder that this node can reach lacks that level.
-        int level = restricts ? Math.max(featureLevel, FeatureLevels.ACCESS_CONTROL) : featureLevel;
         return Genesis.newBuilder()
                 .setClusterId(clusterId)
                 .setEpochId(epochId)
                 .setEpochOrdinal(1)
-                .setFeatureLevel(level)
+                .setFeatureLevel(featureLevel)
                 .setSettings(settings)
                 .setQuotaBytes(HeapShares.defaultQuota(Runtime.getRuntime().maxMemory()))
                 .setLockPauseMillis((int) config.lockPause().toMillis())

@@ -2,7 +2,6 @@
 package dev.muster.server;
 
 import dev.muster.config.node.SettingKeys;
-import dev.muster.core.LockInstanceNames;
 import dev.muster.server.backup.EntryTail;
 import dev.muster.server.fleet.Fleet;
 import dev.muster.server.history.EventHistory;
@@ -13,7 +12,6 @@ import dev.muster.server.lease.KeepAlives;
 import dev.muster.server.lease.LeaseReaper;
 import dev.muster.server.lease.Sweeper;
 import dev.muster.server.lock.LockTable;
-import dev.muster.server.lock.WatchReporter;
 import dev.muster.server.membership.FeatureLevelUpgrade;
 import dev.muster.server.membership.MemberChanges;
 import dev.muster.server.metrics.ServiceMetrics;
@@ -87,12 +85,6 @@ public final class RegistryServices implements AutoCloseable {
         WatchHub watches = WatchHub.start(
                 replica, freshness, watchLoop, rpc.node().groupId(), metrics::onWatchesUpdated, rpc.budget());
         LockTable locks = LockTable.start(replica, leaseLoop, platform::epochMillis);
-        WatchReporter.start(
-                replica,
-                () -> watches.watchedServices(LockInstanceNames.NAMESPACE),
-                locks,
-                calls::reportWatchedLocks,
-                watchLoop);
         this.events = EventHistory.start(replica, options, eventLoop);
         Fleet fleet = new Fleet(replica::state, events, fleetLoop, platform::epochMillis, rpc.budget());
         rpc.metrics().followFleet(fleet);
@@ -107,7 +99,6 @@ public final class RegistryServices implements AutoCloseable {
                         new LockService(replica, locks),
                         new FleetGrpcService(replica, fleet, reads, platform),
                         fleet,
-                        locks::watched,
                         watches,
                         events,
                         EntryTail.start(replica),

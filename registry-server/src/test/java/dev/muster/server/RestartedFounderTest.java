@@ -95,7 +95,7 @@ final class RestartedFounderTest {
     @Tag("integration")
     void storedLevelWithoutAccessControlIsRaised() throws Exception {
         storeFounding("founding-level=1\n");
-        assertBeginsRestricted(data, 1, FeatureLevels.ACCESS_CONTROL);
+        assertBeginsRestricted(data, 1, FeatureLevels.FLOOR);
     }
 
     /** Stores the founding of one node, with this line for its level. */

@@ -30,7 +30,6 @@ import dev.muster.testing.history.ObservedList;
 import dev.muster.testing.history.Operation;
 import dev.muster.testing.history.Operation.Kind;
 import dev.muster.testing.history.Operation.Outcome;
-import dev.muster.testing.oldlocks.OldLockClients;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -134,10 +133,7 @@ public final class ChaosRun {
         }
         for (int i = 0; i < LOCK_CLIENTS; i++) {
             String name = "locker-" + i;
-            MusterClient client = i == 0
-                    ? cluster.closedWithCluster(
-                            OldLockClients.connect(name, List.of(endpoints(i)), SHORT_TIMEOUT, cluster.tls()))
-                    : client(name, endpoints(i));
+            MusterClient client = client(name, endpoints(i));
             LockClient locker = new LockClient(name, client, uniqueName("lock"), history, random(name));
             clients.add(name, BETWEEN_CALLS, locker::lock);
         }

@@ -13,7 +13,7 @@
  * <h2>Applications and faults</h2>
  *
  * <p><b>Applications</b> write, read, register, watch, take numbers, hold locks and stand in elections. They cancel
- * calls, close their clients, and have slow or failing callbacks. A quarter of them hold locks as release 0.3.0 does.
+ * calls, close their clients, and have slow or failing callbacks.
  * An operator removes instances and takes locks away.
  *
  * <p>These are the faults of each target:
@@ -58,8 +58,7 @@
  *
  * <ul>
  *   <li>The age of a view omits the time for which its last frame was under way.
- *   <li>The holder of a lock that is taken away without a wait may overlap with the next one: with {@code now}, at
- *       feature level 3, or by the deregistration with which a holder of 0.3.0 releases it.
+ *   <li>The holder of a lock that is taken away with {@code now} may overlap with the next one.
  * </ul>
  *
  * <p>{@code RoutingTimesTest} measures single faults, also behind a load balancer. No write may take 3 s, and no lease

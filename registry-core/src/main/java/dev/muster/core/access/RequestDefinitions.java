@@ -19,7 +19,6 @@ import dev.muster.internal.v1.OpenSession;
 import dev.muster.internal.v1.Registration;
 import dev.muster.internal.v1.ReportDisconnectRequest;
 import dev.muster.internal.v1.ReportRequest;
-import dev.muster.internal.v1.ReportWatchedLocksRequest;
 import dev.muster.reserved.ReservedNames;
 import dev.muster.v1.AcknowledgeLossesRequest;
 import dev.muster.v1.AcquireLockRequest;
@@ -242,7 +241,6 @@ public final class RequestDefinitions {
             onLeader(JoinRequest.getDefaultInstance(), Permission.PERMISSION_NODE),
             onLeader(ReportRequest.getDefaultInstance(), Permission.PERMISSION_NODE),
             onLeader(ReportDisconnectRequest.getDefaultInstance(), Permission.PERMISSION_NODE),
-            onLeader(ReportWatchedLocksRequest.getDefaultInstance(), Permission.PERMISSION_NODE),
             onAnyNode(FetchEventsRequest.getDefaultInstance(), Permission.PERMISSION_NODE),
             onAnyNode(FetchDigestsRequest.getDefaultInstance(), Permission.PERMISSION_NODE));
 

@@ -25,9 +25,7 @@ final class AutomaticKeyGate {
 
     /** Returns the automatic key of the command; null if it has none, or the feature level does not support such keys. */
     static @Nullable AutomaticKey keyOf(Draft draft) {
-        return draft.base().featureLevel() < AutomaticKey.FEATURE_LEVEL
-                ? null
-                : AutomaticKey.parse(draft.command().getRequestKey());
+        return draft.base().pastRules().hasAutomaticKeys() ? AutomaticKey.parse(draft.command().getRequestKey()) : null;
     }
 
     /** Returns the stored result of the write, or runs the operation and stores its result. */

@@ -325,7 +325,7 @@ final class CatalogChanges {
                     current.key(),
                     after.toBuilder().setModifyRevision(draft.nextRevision()).build());
             draft.catalog = draft.catalog.with(changed);
-            boolean lostCheck = draft.rules().hasOverrides()
+            boolean lostCheck = draft.rules().past().hasOverrides()
                     && before.containsMetadata(ReservedNames.CHECK)
                     && !after.containsMetadata(ReservedNames.CHECK);
             draft.emit(

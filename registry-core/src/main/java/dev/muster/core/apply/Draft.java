@@ -413,7 +413,7 @@ final class Draft {
                 .catalog(trimmed)
                 .leases(leases)
                 .keyspaces(
-                        rules.keyspaces().hasLifeCycle()
+                        rules.past().hasKeyspaceChanges()
                                 ? keyspaces.summariseAbove(
                                         quota.ledgerBytes(usedBytes(), trimmed.tombstoneBytes() + outages.heapBytes()))
                                 : keyspaces)

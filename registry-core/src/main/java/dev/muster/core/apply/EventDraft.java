@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.apply;
 
-import dev.muster.core.Limits;
+import dev.muster.core.replay.PastRules;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.SystemMetadata;
 import dev.muster.core.event.EventRecord;
@@ -217,7 +217,7 @@ final class EventDraft {
         out.number(Event.CHECK_FAILED_FIELD_NUMBER, checkFailed ? 1 : 0);
         out.number(Event.MAY_REPLACE_FIELD_NUMBER, mayReplace ? 1 : 0);
         out.number(Event.SUSPICION_FIELD_NUMBER, suspicion);
-        if (featureLevel >= Limits.DETAILS_FEATURE_LEVEL) {
+        if (PastRules.at(featureLevel).hasDetails()) {
             out.number(Event.UPDATE_FIELD_NUMBER, update);
             out.number(Event.LEADER_TIME_MILLIS_FIELD_NUMBER, leaderTimeMillis);
             out.message(Event.RESTORE_FIELD_NUMBER, restore);

@@ -72,7 +72,7 @@ final class InstanceUpdates {
      */
     private static boolean isByOwner(Draft draft, InstanceRecord current, UpdateRequest request) {
         Lease lease = draft.leases.get(current.lease());
-        if (!draft.rules().hasOverrides() || current.lease() == 0 || CoverageRules.isExempt(current)) {
+        if (!draft.rules().past().hasOverrides() || current.lease() == 0 || CoverageRules.isExempt(current)) {
             return true;
         }
         if (lease == null || lease.session() != draft.command().getSession()) {
@@ -86,7 +86,7 @@ final class InstanceUpdates {
     }
 
     private static boolean writesBack(Draft draft, InstanceRecord current, UpdateRequest request) {
-        return draft.rules().hasOverrides()
+        return draft.rules().past().hasOverrides()
                 && current.status() == Status.STATUS_DRAINING
                 && request.getStatus() == Status.STATUS_DRAINING
                 && request.getExpectedModifyRevision() != 0
@@ -135,7 +135,7 @@ final class InstanceUpdates {
     private static Map<String, String> metadata(Draft draft, Map<String, String> before, UpdateRequest request) {
         Map<String, String> next = new TreeMap<>(before);
         if (request.hasMetadata()) {
-            boolean keepsSystem = draft.rules().hasOverrides() && request.getExpectedModifyRevision() == 0;
+            boolean keepsSystem = draft.rules().past().hasOverrides() && request.getExpectedModifyRevision() == 0;
             next.keySet().removeIf(key -> !(keepsSystem && SystemMetadata.isKey(key)));
             next.putAll(request.getMetadata().getEntriesMap());
         }
@@ -157,7 +157,7 @@ final class InstanceUpdates {
                 && requested.status() == Status.STATUS_DRAINING_VALUE
                 && requested.hasRegistryFields()
                 && !requested.hasOverrides()
-                && draft.rules().maintenance().hasGuards();
+                && draft.rules().past().hasMaintenanceGuards();
     }
 
     /**
@@ -180,7 +180,7 @@ final class InstanceUpdates {
      */
     static boolean outlastsRemoval(Draft draft, InstanceRecord removed, boolean hasExpired) {
         boolean isDrainOfEureka = removed.status() == Status.STATUS_DRAINING
-                && draft.rules().maintenance().hasGuards()
+                && draft.rules().past().hasMaintenanceGuards()
                 && removed.toInstance().containsMetadata(ReservedNames.EUREKA)
                 && removed.storedStatus() == Status.STATUS_DRAINING;
         return isDrainOfEureka ? hasExpired : removed.isOverridden();

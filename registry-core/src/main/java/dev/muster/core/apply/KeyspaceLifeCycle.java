@@ -74,7 +74,7 @@ final class KeyspaceLifeCycle {
             throw Rejection.limit(
                     "keyspaces",
                     Limits.MAX_KEYSPACES,
-                    draft.rules().keyspaces().hasLifeCycle()
+                    draft.rules().past().hasKeyspaceChanges()
                             ? "end one with 'muster keys retire'"
                             : "use one that exists");
         }
@@ -91,7 +91,7 @@ final class KeyspaceLifeCycle {
         if (keyspace.spec().isRetired()) {
             requireRoom(draft);
         }
-        Uint128 highest = draft.rules().keyspaces().hasLifeCycle()
+        Uint128 highest = draft.rules().past().hasKeyspaceChanges()
                 ? highestMark(keyspace, Long.MAX_VALUE)
                 : keyspace.maxResumption(Limits.MAX_SKIPPED_KEYS);
         if (keyspace.highWaterMark().isAbove(from) || from.isAbove(highest)) {
@@ -113,7 +113,7 @@ final class KeyspaceLifeCycle {
      */
     private static Rejection notClosed(Draft draft, Keyspace keyspace, Uint128 from) {
         String name = keyspace.spec().name();
-        return draft.rules().keyspaces().hasLifeCycle() && from.isAbove(keyspace.highWaterMark())
+        return draft.rules().past().hasKeyspaceChanges() && from.isAbove(keyspace.highWaterMark())
                 ? Rejection.of(
                         Reason.REASON_CONFLICT,
                         "keyspace " + name + " is not closed, and continues with " + keyspace.highWaterMark()

@@ -170,7 +170,7 @@ final class LayeredInstance {
             overrides.setOwnStatus(instance.getStatus());
             instance.setStatus(Status.STATUS_DOWN);
         }
-        if (draft.rules().hasOverrides()) {
+        if (draft.rules().past().hasOverrides()) {
             // Validate the merged metadata: each layer is valid, but together they can be too large.
             draft.rules().instances().storedMetadata(metadata());
         }

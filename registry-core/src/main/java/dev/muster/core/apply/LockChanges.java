@@ -215,7 +215,7 @@ final class LockChanges {
 
     /** Whether the rules of locks apply to the instance. */
     static boolean appliesTo(Draft draft, InstanceName key) {
-        return LockInstanceNames.isLock(key) && draft.base().featureLevel() >= LockInstanceNames.FEATURE_LEVEL;
+        return LockInstanceNames.isLock(key) && draft.base().pastRules().hasLocks();
     }
 
     private static LockState stateOf(Draft draft, String name) {

@@ -7,7 +7,6 @@ import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.catalog.SystemMetadata;
 import dev.muster.core.catalog.Tombstone;
-import dev.muster.core.event.Outages;
 import dev.muster.core.maintenance.CoverageRules;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
@@ -51,7 +50,7 @@ final class LossEvents {
 
     /** Whether this new instance can replace a lost one. */
     static boolean mayReplace(Draft draft, InstanceRecord instance) {
-        return draft.base().featureLevel() >= Outages.FEATURE_LEVEL && !CoverageRules.isExempt(instance);
+        return draft.base().pastRules().hasLastingLosses() && !CoverageRules.isExempt(instance);
     }
 
     /**
@@ -61,7 +60,7 @@ final class LossEvents {
      */
     static boolean isRemovalByChecker(Draft draft, InstanceRecord instance) {
         long session = draft.command().getSession();
-        return draft.base().featureLevel() >= Outages.FEATURE_LEVEL
+        return draft.base().pastRules().hasLastingLosses()
                 && session != 0
                 && instance.status() == Status.STATUS_DOWN
                 && SystemMetadata.isChecked(instance.toInstance())

@@ -34,7 +34,7 @@ final class MaintenanceChanges {
         MaintenanceCoverage extent = draft.maintenance.extent(
                 Scope.of(request.getScope()),
                 request.getAliasesList(),
-                draft.rules().maintenance().hasGuards());
+                draft.rules().past().hasMaintenanceGuards());
         MaintenanceValidation.aliasCount(extent.scopes().size() - 1);
         MaintenanceGuard.checkExclusive(draft, extent, request);
         MaintenanceGuard.check(draft, extent, request);

@@ -75,7 +75,7 @@ final class MaintenanceGuard {
                 && !request.getDrain()
                 && request.getRemoveMetadataCount() == 0;
         if (isEmpty
-                && draft.rules().maintenance().hasGuards()
+                && draft.rules().past().hasMaintenanceGuards()
                 && !current.inMaintenance()
                 && draft.maintenance.covering(current) != null) {
             throw Rejection.of(

@@ -51,7 +51,7 @@ final class NamespaceGate {
      * and locks.
      */
     static Allowance allowanceForGrowth(Draft draft, Quota quota) {
-        if (draft.base().featureLevel() < NamespaceShares.FEATURE_LEVEL) {
+        if (!draft.base().pastRules().hasNamespaceShares()) {
             return Allowance.QUOTA;
         }
 
@@ -90,7 +90,7 @@ final class NamespaceGate {
      * while the quota is nearly full, and is empty otherwise.
      */
     static NamespaceSizes nextBaseline(Draft draft) {
-        return draft.base().featureLevel() >= NamespaceShares.FEATURE_LEVEL && draft.quota.isCrowded(draft.usedBytes())
+        return draft.base().pastRules().hasNamespaceShares() && draft.quota.isCrowded(draft.usedBytes())
                 ? baseline(draft)
                 : NamespaceSizes.EMPTY;
     }

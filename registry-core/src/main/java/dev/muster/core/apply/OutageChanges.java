@@ -24,7 +24,7 @@ final class OutageChanges {
 
     /** Starts and ends outages according to the events. Runs after the operation, so it sees only the final catalog. */
     static void follow(Draft draft, List<EventDraft> events) {
-        if (draft.base().featureLevel() < Outages.FEATURE_LEVEL) {
+        if (!draft.base().pastRules().hasLastingLosses()) {
             return;
         }
         Map<ServiceName, Boolean> servesItself = new TreeMap<>();

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.apply;
 
-import dev.muster.core.NamespaceShares;
 import dev.muster.core.Quota;
 import dev.muster.core.name.ServiceName;
 import dev.muster.internal.v1.Command;
@@ -23,7 +22,7 @@ final class PrincipalLeakDetector {
      * never counts, because an operator may need such a session.
      */
     static boolean grows(Draft draft, Quota quota) {
-        if (draft.base().featureLevel() < NamespaceShares.FEATURE_LEVEL) {
+        if (!draft.base().pastRules().hasNamespaceShares()) {
             return false;
         }
         Command command = draft.command();

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.apply;
 
-import dev.muster.core.NamespaceShares;
 import dev.muster.core.Quota;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
@@ -81,7 +80,7 @@ final class QuotaGate {
      */
     private static String advice(Draft draft, Allowance allowance) {
         String remove = "remove what is not needed ('muster quota get' names the largest services)";
-        if (draft.base().featureLevel() < NamespaceShares.FEATURE_LEVEL) {
+        if (!draft.base().pastRules().hasNamespaceShares()) {
             return remove;
         }
         return switch (allowance) {

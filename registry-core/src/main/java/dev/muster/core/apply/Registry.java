@@ -10,9 +10,7 @@ import dev.muster.core.Rejection;
 import dev.muster.core.wire.WireWriter;
 import dev.muster.internal.v1.Command;
 import dev.muster.reserved.AutomaticKey;
-import dev.muster.v1.Error;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Applies commands to the state of the registry. This is the only way to change the state.
@@ -93,19 +91,6 @@ public final class Registry {
         QuotaGate.check(draft, quota, usedBefore);
         SuspicionChanges.liftExcess(draft);
         return result;
-    }
-
-    /**
-     * Returns the error with which the given quota would refuse a client's operation; null if it would not. The leader uses this to
-     * enforce a quota that is not part of the state. Ignores terms and sequence numbers, and changes nothing.
-     */
-    public static @Nullable Error quotaRefusal(RegistryState state, Command command, Quota quota) {
-        try {
-            executeWithin(quota, new Draft(state, command, new WireWriter()));
-            return null;
-        } catch (Rejection rejection) {
-            return rejection.error().getQuota().isEmpty() ? null : rejection.error();
-        }
     }
 
     /** Checks the permission for a client's command. Commands of nodes need no permission. */

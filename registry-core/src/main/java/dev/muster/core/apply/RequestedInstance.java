@@ -61,7 +61,7 @@ final class RequestedInstance {
      */
     byte[] normalized(Validation rules) {
         boolean normalized = isNormalized();
-        if (normalized && (canonical || rules.keepsEncoding())) {
+        if (normalized && (canonical || !rules.past().encodesInstances())) {
             return encoded;
         }
         Instance instance = parse(encoded);
@@ -99,7 +99,7 @@ final class RequestedInstance {
         Overrides read = instance.getOverrides();
         boolean isShown =
                 (instance.getStatus() == Status.STATUS_DRAINING && read.getMaintenance() && !read.hasDrainedBy())
-                        || (instance.getStatus() == Status.STATUS_DOWN && read.getSuspected() && rules.hasSuspicions());
+                        || (instance.getStatus() == Status.STATUS_DOWN && read.getSuspected() && rules.past().hasSuspicions());
         Status status =
                 isShown && read.getOwnStatus() != Status.UNRECOGNIZED ? read.getOwnStatus() : instance.getStatus();
         return status == Status.STATUS_UNSPECIFIED ? Status.STATUS_UP : status;

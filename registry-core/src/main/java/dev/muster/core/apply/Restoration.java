@@ -7,7 +7,6 @@ import dev.muster.core.lease.Lease;
 import dev.muster.core.session.AutomaticResults;
 import dev.muster.core.session.Sessions;
 import dev.muster.internal.v1.Genesis;
-import dev.muster.reserved.FeatureLevels;
 import dev.muster.v1.EventType;
 import dev.muster.v1.Restore;
 
@@ -21,7 +20,8 @@ import dev.muster.v1.Restore;
  * <p>From feature level 4 on, the epoch begins at an {@link EpochPosition} from the clock, and all locks end. Stateless.
  *
  * <p>The cluster chooses the id of the epoch, because one from the restoring tool would have to be carried between
- * machines. The feature level of the backup stays, because an older backup is the way back to an older release.
+ * machines. The feature level of the backup stays, because a backup is the way back to the previous release. Only old logs
+ * have restores below the floor; today a node raises such a backup first.
  *
  * <p>The ordinal of the new epoch is the number of days since 1 January 2025 (UTC), and the revisions begin at 10^10
  * plus the microsecond of that day, so two restores of one day have the same ordinal. Fencing tokens rise if the clocks
@@ -46,12 +46,10 @@ final class Restoration {
         for (Lease lease : base.leases().all()) {
             draft.leases = draft.leases.with(new Lease(lease.id(), lease.ttlMillis(), 0, 0, lease.owner()));
         }
-        // Keep this wording at every feature level: clients up to 0.4.0 parse it to learn from which cluster this one
-        // was restored.
         String cause = "epoch " + first.ordinal() + " begins with revision " + base.revision() + " of epoch "
                 + base.epochOrdinal() + " of cluster " + base.clusterId() + "; sessions that ended with that: "
                 + base.sessions().size();
-        if (base.featureLevel() < FeatureLevels.FAIR_LOCKS) {
+        if (!base.pastRules().hasSafeRestores()) {
             draft.emit(EventType.EVENT_TYPE_RESTORED, cause);
         } else {
             int locks = LockRestoration.endAll(draft);
@@ -67,7 +65,7 @@ final class Restoration {
             LockRestoration.pause(draft, genesis.getLockPauseMillis());
         }
         KeyspaceChanges.allSessionsEnded(draft, "their session ended with its epoch");
-        if (draft.rules().keyspaces().hasLifeCycle()) {
+        if (draft.rules().past().hasKeyspaceChanges()) {
             KeyspaceRestoration.continueAll(draft, genesis.getEpochId());
         }
     }

@@ -16,8 +16,8 @@
  * <ul>
  *   <li>What a request may contain: {@code Validation}, {@code Limits}.
  *   <li>What a command does: {@code Registry#execute} and the {@code ...Changes} classes.
- *   <li>Selectors: {@code MetadataSelector}; {@code InstanceSelectorFilter} in a node, {@code InstanceSelector} and
- *       {@code SelectorFallback} in the client; {@code selector} in Python and Node.js. All pass
+ *   <li>Selectors: {@code MetadataSelector}; {@code InstanceSelectorFilter} in a node, {@code InstanceSelector} in the
+ *       client; {@code selector} in Python and Node.js. All pass
  *       {@code proto/src/test/resources/selector-cases.json}.
  *   <li>Maintenance, and who may overwrite what: {@code MaintenanceChanges}, {@code MinimumServingCheck}, {@code InstanceUpdates},
  *       {@code LayeredInstance}.

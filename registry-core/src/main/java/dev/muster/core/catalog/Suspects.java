@@ -4,7 +4,6 @@ package dev.muster.core.catalog;
 import dev.muster.core.collect.OrderedMap;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
-import dev.muster.reserved.FeatureLevels;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +13,6 @@ import org.jspecify.annotations.Nullable;
  * is not stored. Immutable.
  */
 public final class Suspects {
-    public static final int FEATURE_LEVEL = FeatureLevels.CRASH_DETECTION;
-
     /**
      * Maximum number of suspected instances, which keeps commands that raise or lift suspicions short. Further
      * instances serve until their lease ends.

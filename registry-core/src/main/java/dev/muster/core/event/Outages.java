@@ -5,7 +5,6 @@ import dev.muster.core.collect.OrderedMap;
 import dev.muster.core.hash.Fingerprint;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
-import dev.muster.reserved.FeatureLevels;
 import java.util.Comparator;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  * thus thread-safe.
  */
 public final class Outages {
-    public static final int FEATURE_LEVEL = FeatureLevels.LASTING_LOSSES;
-
     private static final Outages EMPTY =
             new Outages(OrderedMap.empty(), OrderedMap.empty(), OrderedMap.empty(), OrderedMap.empty(), 0, 0);
 

@@ -1,19 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.keyspace;
 
+import dev.muster.core.replay.PastRules;
 import dev.muster.core.collect.OrderedMap;
 import dev.muster.core.hash.Fingerprint;
-import dev.muster.reserved.FeatureLevels;
 import org.jspecify.annotations.Nullable;
 
 /** All keyspaces by name. Immutable, thus thread-safe. */
 public final class Keyspaces {
-    /**
-     * The feature level that introduces rates, reserves, shares and changes of keyspaces. From this level on, the ledger ranges that no
-     * session holds do not count against the quota, and are trimmed to make room instead.
-     */
-    public static final int FEATURE_LEVEL = FeatureLevels.KEYSPACE_CHANGES;
-
     /** Maximum number of times that one command halves a ledger, which bounds its work. */
     private static final int MAX_SHORTENED_LEDGERS = 16;
 
@@ -122,11 +116,11 @@ public final class Keyspaces {
     }
 
     /**
-     * The heap of the ledger ranges that no session holds; 0 below {@link #FEATURE_LEVEL}. It does not count against the quota, because
+     * The heap of the ledger ranges that no session holds; 0 below feature level 6. It does not count against the quota, because
      * these ranges are trimmed to make room for other data.
      */
     public long historyBytes(int featureLevel) {
-        return featureLevel < FEATURE_LEVEL ? 0 : sums.settledBytes();
+        return PastRules.at(featureLevel).hasKeyspaceChanges() ? sums.settledBytes() : 0;
     }
 
     /** The fingerprint of all definitions, and of which keyspaces are open in this epoch. Issuing numbers does not change it. */

@@ -8,7 +8,6 @@ import dev.muster.core.hash.Fingerprint;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.internal.v1.MaintenanceEntry;
-import dev.muster.reserved.FeatureLevels;
 import dev.muster.v1.MaintenanceRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,11 +18,6 @@ import org.jspecify.annotations.Nullable;
  * to all instances. An ended entry is kept until it is no longer pending. Immutable, thus thread-safe.
  */
 public final class Maintenances {
-    public static final int FEATURE_LEVEL = FeatureLevels.MAINTENANCE;
-
-    /** The feature level that introduces preconditions for maintenance, host aliases and the coverage of workers. */
-    public static final int GUARDS_FEATURE_LEVEL = FeatureLevels.MAINTENANCE_GUARDS;
-
     private static final Maintenances EMPTY =
             new Maintenances(OrderedMap.empty(), OrderedMap.empty(), OrderedMap.empty(), 0, 0);
 

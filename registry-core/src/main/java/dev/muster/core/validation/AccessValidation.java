@@ -3,8 +3,6 @@ package dev.muster.core.validation;
 
 import dev.muster.core.Limits;
 import dev.muster.core.Rejection;
-import dev.muster.internal.v1.Command;
-import dev.muster.reserved.FeatureLevels;
 import dev.muster.v1.AccessRole;
 import dev.muster.v1.AccessRule;
 import dev.muster.v1.ChangeAccessRequest;
@@ -27,7 +25,6 @@ public final class AccessValidation {
     }
 
     public void change(ChangeAccessRequest request) {
-        rules.requireLevel(FeatureLevels.ACCESS_CONTROL, "field " + Command.CHANGE_ACCESS_FIELD_NUMBER + " of command");
         rules.rejectUnknownFields(request, "change_access");
         switch (request.getChangeCase()) {
             case SET_ROLE -> role(request.getSetRole());

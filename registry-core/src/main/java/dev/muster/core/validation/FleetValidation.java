@@ -4,7 +4,6 @@ package dev.muster.core.validation;
 import dev.muster.core.Limits;
 import dev.muster.core.Rejection;
 import dev.muster.core.name.InstanceName;
-import dev.muster.reserved.FeatureLevels;
 import dev.muster.v1.AcknowledgeLossesRequest;
 import dev.muster.v1.Condition;
 import dev.muster.v1.FleetOrder;
@@ -97,7 +96,6 @@ public final class FleetValidation {
     }
 
     public void acknowledge(AcknowledgeLossesRequest request) {
-        rules.requireLevel(FeatureLevels.ACKNOWLEDGED_LOSSES, "acknowledging losses");
         rules.rejectUnknownFields(request, "acknowledge_losses");
         int count = request.getLossesCount();
         if (count < 1 || count > Limits.MAX_BATCH_CHANGES) {

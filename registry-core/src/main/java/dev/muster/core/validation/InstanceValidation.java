@@ -26,7 +26,7 @@ public final class InstanceValidation {
         rules.rejectUnknownField(
                 Validation.lowest(
                         instance.unknownField(),
-                        instance.hasOverrides() && !rules.hasOverrides() ? Instance.OVERRIDES_FIELD_NUMBER : 0),
+                        instance.hasOverrides() && !rules.past().hasOverrides() ? Instance.OVERRIDES_FIELD_NUMBER : 0),
                 "instance");
         rules.rejectUnknownField(instance.key().unknownField(), InstanceKeyFieldPaths.OF_INSTANCE.key());
         rules.key(

@@ -5,7 +5,6 @@ import com.google.protobuf.MessageOrBuilder;
 import dev.muster.core.Limits;
 import dev.muster.core.Rejection;
 import dev.muster.core.keyspace.KeyspaceSpec;
-import dev.muster.core.keyspace.Keyspaces;
 import dev.muster.core.keyspace.Uint128;
 import dev.muster.internal.v1.ChangeKeyspace;
 import dev.muster.v1.AdvanceKeyspaceRequest;
@@ -26,16 +25,11 @@ public final class KeyspaceValidation {
         this.rules = rules;
     }
 
-    /** Whether the active feature level supports rates and changes of keyspaces ({@link Keyspaces#FEATURE_LEVEL}). */
-    public boolean hasLifeCycle() {
-        return rules.hasLevel(Keyspaces.FEATURE_LEVEL);
-    }
-
     public void create(CreateKeyspaceRequest request) {
         rejectNewerFields(CreateKeyspaceRequest.MAX_FIELD_NUMBER, request, "create_keyspace");
         name("name", request.getName());
         int width = request.getWidth();
-        int minWidth = hasLifeCycle() ? Limits.MIN_KEY_BITS : Integer.SIZE;
+        int minWidth = rules.past().hasKeyspaceChanges() ? Limits.MIN_KEY_BITS : Integer.SIZE;
         if (width != 0 && (width < minWidth || width > Limits.MAX_KEY_BITS)) {
             throw Rejection.invalid(
                     "width",
@@ -78,7 +72,6 @@ public final class KeyspaceValidation {
     }
 
     public void change(ChangeKeyspace change) {
-        rules.requireLevel(Keyspaces.FEATURE_LEVEL, "a change of a keyspace");
         rules.rejectUnknownFields(change, "change_keyspace");
         switch (change.getChangeCase()) {
             case ADVANCE -> advance(change.getAdvance());
@@ -129,7 +122,7 @@ public final class KeyspaceValidation {
     }
 
     private void rejectNewerFields(int lastOfLevelOne, MessageOrBuilder request, String what) {
-        if (hasLifeCycle()) {
+        if (rules.past().hasKeyspaceChanges()) {
             rules.rejectUnknownFields(request, what);
         } else {
             rules.rejectFieldsAbove(lastOfLevelOne, request, what);

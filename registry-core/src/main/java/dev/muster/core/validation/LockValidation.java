@@ -3,7 +3,6 @@ package dev.muster.core.validation;
 
 import com.google.protobuf.MessageOrBuilder;
 import dev.muster.core.Limits;
-import dev.muster.core.LockInstanceNames;
 import dev.muster.core.Rejection;
 import dev.muster.v1.AcquireLockRequest;
 import dev.muster.v1.ListLocksRequest;
@@ -63,13 +62,11 @@ public final class LockValidation {
     }
 
     public void list(ListLocksRequest request) {
-        rules.requireLevel(LockInstanceNames.FEATURE_LEVEL, "the service Locks");
         TextRules.checkText("after", request.getAfter(), Limits.MAX_NAME_CHARS);
         atMost("limit", request.getLimit(), Limits.MAX_LOCKS_PER_PAGE);
     }
 
     private void common(MessageOrBuilder request, String what, String name) {
-        rules.requireLevel(LockInstanceNames.FEATURE_LEVEL, "the service Locks");
         rules.rejectUnknownFields(request, what);
         rules.serviceName("name", name);
     }

@@ -4,7 +4,6 @@ package dev.muster.core.validation;
 import dev.muster.core.Limits;
 import dev.muster.core.Rejection;
 import dev.muster.core.maintenance.CoverageRules;
-import dev.muster.core.maintenance.Maintenances;
 import dev.muster.v1.EndMaintenanceRequest;
 import dev.muster.v1.ListMaintenanceRequest;
 import dev.muster.v1.MaintenanceScope;
@@ -20,17 +19,8 @@ public final class MaintenanceValidation {
         this.rules = rules;
     }
 
-    /**
-     * Whether the active feature level supports preconditions for maintenance, host aliases and the coverage of workers
-     * ({@link Maintenances#GUARDS_FEATURE_LEVEL}).
-     */
-    public boolean hasGuards() {
-        return rules.hasLevel(Maintenances.GUARDS_FEATURE_LEVEL);
-    }
-
     public void start(StartMaintenanceRequest request) {
-        rules.requireLevel(Maintenances.FEATURE_LEVEL, "maintenance");
-        if (!hasGuards()) {
+        if (!rules.past().hasMaintenanceGuards()) {
             rules.rejectFieldsAbove(StartMaintenanceRequest.DURATION_MILLIS_FIELD_NUMBER, request, "start_maintenance");
         }
         rules.rejectUnknownFields(request, "start_maintenance");
@@ -50,7 +40,6 @@ public final class MaintenanceValidation {
     }
 
     public void end(EndMaintenanceRequest request) {
-        rules.requireLevel(Maintenances.FEATURE_LEVEL, "maintenance");
         rules.rejectUnknownFields(request, "end_maintenance");
         scope(request.getScope());
     }

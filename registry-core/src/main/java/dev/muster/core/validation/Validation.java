@@ -1,17 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.validation;
 
+import dev.muster.core.replay.PastRules;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.MessageOrBuilder;
 import dev.muster.core.Limits;
-import dev.muster.core.LockInstanceNames;
 import dev.muster.core.NamespaceShares;
 import dev.muster.core.Quota;
 import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceValues;
-import dev.muster.core.catalog.Suspects;
-import dev.muster.core.keyspace.Keyspaces;
-import dev.muster.core.maintenance.Maintenances;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.internal.v1.Command;
@@ -23,7 +20,6 @@ import dev.muster.internal.v1.Registration;
 import dev.muster.internal.v1.Settings;
 import dev.muster.internal.v1.Stamp;
 import dev.muster.internal.v1.TermStarted;
-import dev.muster.reserved.FeatureLevels;
 import dev.muster.v1.BatchRequest;
 import dev.muster.v1.Change;
 import dev.muster.v1.Consistency;
@@ -54,7 +50,7 @@ public final class Validation {
         new Validation(1), new Validation(2), new Validation(3), new Validation(4), new Validation(5), new Validation(6)
     };
 
-    private final int level;
+    private final PastRules past;
     private final InstanceValidation instances = new InstanceValidation(this);
     private final KeyspaceValidation keyspaces = new KeyspaceValidation(this);
     private final EventValidation events = new EventValidation(this);
@@ -64,12 +60,12 @@ public final class Validation {
     private final MaintenanceValidation maintenance = new MaintenanceValidation(this);
 
     private Validation(int level) {
-        this.level = level;
+        this.past = PastRules.at(level);
     }
 
     /**
-     * Returns the rules of a feature level. The rules of levels 1 to 5 and the messages of their rejections are frozen: nodes
-     * of releases 0.1.0 to 0.5.0 apply the same commands, and all nodes of a cluster compare hashes over the results.
+     * Returns the rules of a feature level. The rules of a released level and the messages of its rejections are frozen, because
+     * nodes compare hashes over the results.
      *
      * @param featureLevel the active feature level of the cluster; 0 (the cluster is not created yet) counts as 1
      */
@@ -105,32 +101,20 @@ public final class Validation {
         return maintenance;
     }
 
-    /**
-     * Whether the feature level supports overrides. With overrides, the values that others (such as an operator) have set on an
-     * instance are stored apart from the values of the instance's own process, and updates keep the system metadata.
-     */
-    public boolean hasOverrides() {
-        return level >= Maintenances.FEATURE_LEVEL;
+    public PastRules past() {
+        return past;
     }
 
-    public boolean hasSuspicions() {
-        return level >= Suspects.FEATURE_LEVEL;
-    }
-
-    boolean hasLevel(int required) {
-        return level >= required;
-    }
-
-    /** Rejects the feature named by {@code what} if the active feature level is below {@code required}. */
-    void requireLevel(int required, String what) {
-        if (level < required) {
+    /** Rejects the field named by {@code what} unless the feature level has it. */
+    private void require(boolean isSupported, String what) {
+        if (!isSupported) {
             throw unsupported(what);
         }
     }
 
     /** Returns the rejection for something that the feature level does not support. */
     public Rejection unsupported(String what) {
-        return Rejection.unsupported(what, level);
+        return Rejection.unsupported(what, past.level());
     }
 
     public void register(RegisterRequest request) {
@@ -150,7 +134,7 @@ public final class Validation {
      * {@code absent} counts as unknown, whatever its value is.
      */
     private void registration(MessageOrBuilder request, boolean hasAbsent) {
-        int tooNew = hasAbsent && level < FeatureLevels.REGISTER_IF_ABSENT ? RegisterRequest.ABSENT_FIELD_NUMBER : 0;
+        int tooNew = hasAbsent && !past.hasRegisterIfAbsent() ? RegisterRequest.ABSENT_FIELD_NUMBER : 0;
         rejectUnknownField(lowest(lowestUnknownField(request), tooNew), "register");
     }
 
@@ -177,7 +161,7 @@ public final class Validation {
         int newest = lowest(
                 request.getRemoveMetadataCount() > 0 ? UpdateRequest.REMOVE_METADATA_FIELD_NUMBER : 0,
                 request.hasDrain() ? UpdateRequest.DRAIN_FIELD_NUMBER : 0);
-        rejectUnknownField(lowest(lowestUnknownField(request), hasOverrides() ? 0 : newest), "update");
+        rejectUnknownField(lowest(lowestUnknownField(request), past.hasOverrides() ? 0 : newest), "update");
         key(request.getKey());
         InstanceValidation.removedKeys(request);
         if (request.getDrain() && request.hasStatus() && request.getStatus() != Status.STATUS_DRAINING) {
@@ -369,34 +353,15 @@ public final class Validation {
      */
     public void command(Command command) {
         rejectUnknownFields(command, "command");
-        int required = switch (command.getOpCase()) {
-            case SWEEP_LEASES, CHANGE_ACCESS -> 2;
-            case ACQUIRE_LOCK, KEEP_LOCK, RELEASE_LOCK, REVOKE_LOCK, COUNT_DOWN_LOCK -> LockInstanceNames.FEATURE_LEVEL;
-            case MARK_DOWN, ACKNOWLEDGE_LOSSES -> 4;
-            case CHANGE_KEYSPACE -> Keyspaces.FEATURE_LEVEL;
-            case SUSPECT_SESSION, CLEAR_SUSPICION -> Suspects.FEATURE_LEVEL;
-            case SET_QUOTA -> Quota.FEATURE_LEVEL;
-            case SET_NAMESPACE_QUOTA -> NamespaceShares.FEATURE_LEVEL;
-            case START_MAINTENANCE, END_MAINTENANCE, ADVANCE_MAINTENANCE -> Maintenances.FEATURE_LEVEL;
-            default -> 1;
-        };
-        if (level < required) {
+        if (!past.has(command.getOpCase())) {
             // Same message as in the releases that do not know these fields.
             throw unsupported("field " + command.getOpCase().getNumber() + " of command");
         }
     }
 
-    /**
-     * Whether an instance is stored in the encoding in which the request contained it. That is so only at feature level 1; from
-     * level 2 on, the registry encodes every instance itself.
-     */
-    public boolean keepsEncoding() {
-        return level == 1;
-    }
-
     /** How many instances one command may remove together with their leases. */
     public int maxRemovals() {
-        return level == 1 ? Integer.MAX_VALUE : Limits.MAX_REMOVALS_PER_COMMAND;
+        return past.endsLeasesInSteps() ? Limits.MAX_REMOVALS_PER_COMMAND : Integer.MAX_VALUE;
     }
 
     /** Checks the number of leases in a command. */
@@ -422,7 +387,7 @@ public final class Validation {
     public void genesis(Genesis genesis, Stamp stamp) {
         rejectUnknownFields(genesis, "genesis");
         if (genesis.getLockPauseMillis() != 0) {
-            requireLevel(FeatureLevels.FAIR_LOCKS, "field " + Genesis.LOCK_PAUSE_MILLIS_FIELD_NUMBER + " of genesis");
+            require(past.hasSafeRestores(), "field " + Genesis.LOCK_PAUSE_MILLIS_FIELD_NUMBER + " of genesis");
             checkSetting(
                     "genesis.lock_pause_millis",
                     genesis.getLockPauseMillis(),
@@ -430,17 +395,17 @@ public final class Validation {
                     Limits.MAX_TTL_MILLIS);
         }
         if (genesis.getQuotaBytes() != 0) {
-            requireLevel(Quota.FEATURE_LEVEL, "field " + Genesis.QUOTA_BYTES_FIELD_NUMBER + " of genesis");
+            require(past.hasQuota(), "field " + Genesis.QUOTA_BYTES_FIELD_NUMBER + " of genesis");
             quotaBytes(genesis.getQuotaBytes());
         }
         if (genesis.getClusterId().isEmpty()) {
             throw Rejection.invalid("genesis.cluster_id", "", "the id of the new cluster");
         }
         TextRules.checkText("genesis.cluster_id", genesis.getClusterId(), Limits.MAX_LABEL_CHARS);
-        checkSetting("genesis.feature_level", genesis.getFeatureLevel(), 1, level);
+        checkSetting("genesis.feature_level", genesis.getFeatureLevel(), 1, past.level());
         settings(genesis.getSettings());
         if (!genesis.getOperatorCertificate().isEmpty()) {
-            if (genesis.getFeatureLevel() < 2) {
+            if (!PastRules.at(genesis.getFeatureLevel()).hasAccessControl()) {
                 throw unsupported("field " + Genesis.OPERATOR_CERTIFICATE_FIELD_NUMBER + " of genesis");
             }
             TextRules.checkText(
@@ -458,7 +423,7 @@ public final class Validation {
     public void stamp(Stamp stamp) {
         rejectUnknownFields(stamp, "stamp");
         if (!stamp.getIdentity().isEmpty()) {
-            requireLevel(FeatureLevels.ACCESS_CONTROL, "field " + Stamp.IDENTITY_FIELD_NUMBER + " of stamp");
+            require(past.hasAccessControl(), "field " + Stamp.IDENTITY_FIELD_NUMBER + " of stamp");
             TextRules.checkText("stamp.identity", stamp.getIdentity(), Limits.MAX_SHORT_NAME_CHARS);
         }
         TextRules.checkText("stamp.principal", stamp.getPrincipal(), Limits.MAX_PRINCIPAL_CHARS);
@@ -467,7 +432,7 @@ public final class Validation {
 
     /** Checks the idempotency key of a command, and that the command may have one. */
     public void requestKey(Command command) {
-        requireLevel(FeatureLevels.IDEMPOTENCY_KEYS, "field " + Command.REQUEST_KEY_FIELD_NUMBER + " of command");
+        require(past.hasIdempotencyKeys(), "field " + Command.REQUEST_KEY_FIELD_NUMBER + " of command");
         if (command.getSession() != 0) {
             throw Rejection.invalid("request_key", command.getRequestKey(), "none in a session, which has sequences");
         }
@@ -559,28 +524,28 @@ public final class Validation {
     }
 
     void serviceName(String field, String name) {
-        if (level == 1) {
-            TextRules.checkName(field, name, Limits.MAX_NAME_CHARS);
-        } else {
+        if (past.hasPresentNames()) {
             TextRules.checkServiceName(field, name, Limits.MAX_NAME_CHARS);
+        } else {
+            TextRules.checkName(field, name, Limits.MAX_NAME_CHARS);
         }
     }
 
     /** Checks the id of an instance. */
     public void instanceId(String field, String id) {
-        if (level == 1) {
-            TextRules.checkName(field, id, Limits.MAX_NAME_CHARS);
-        } else {
+        if (past.hasPresentNames()) {
             TextRules.checkInstanceId(field, id, Limits.MAX_NAME_CHARS);
+        } else {
+            TextRules.checkName(field, id, Limits.MAX_NAME_CHARS);
         }
     }
 
     /** Checks the host of an endpoint. */
     public void host(String field, String host) {
-        if (level == 1) {
-            TextRules.checkHost(field, host);
-        } else {
+        if (past.hasPresentNames()) {
             HostRules.check(field, host);
+        } else {
+            TextRules.checkHost(field, host);
         }
     }
 

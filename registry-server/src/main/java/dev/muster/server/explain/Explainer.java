@@ -85,8 +85,7 @@ public record Explainer(EventHistory history, RegistryState state, LookupRequest
         MaintenanceExplanation maintenance = new MaintenanceExplanation(
                 state.catalog(),
                 request.hasAt() ? Maintenances.empty() : state.maintenance(),
-                ServiceName.of(request.getNamespace(), request.getService()),
-                state.featureLevel());
+                ServiceName.of(request.getNamespace(), request.getService()));
         long eventBytes = PARSED_FACTOR
                 * events.stream().mapToLong(Event::getSerializedSize).sum();
         long pastBytes = request.hasAt() ? state.estimatedBytes() : 0;

@@ -14,7 +14,7 @@ import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Extends the explanation of an instance with the maintenance that covers the instance, or during which the instance ended. Immutable. */
-record MaintenanceExplanation(Catalog catalog, Maintenances known, ServiceName service, int featureLevel) {
+record MaintenanceExplanation(Catalog catalog, Maintenances known, ServiceName service) {
     Explanation addTo(Explanation explanation) {
         if (explanation.hasMaintenance()) {
             return with(explanation, "that was during", explanation.getMaintenance());
@@ -67,8 +67,7 @@ record MaintenanceExplanation(Catalog catalog, Maintenances known, ServiceName s
      */
     private String confirmation(MaintenanceRecord record) {
         MaintenanceScope scope = record.getScope();
-        if (featureLevel < Maintenances.GUARDS_FEATURE_LEVEL
-                || (scope.getHost().isEmpty() && scope.getId().isEmpty())) {
+        if (scope.getHost().isEmpty() && scope.getId().isEmpty()) {
             return "";
         }
         return record.getConfirmed() ? ", confirmed" : ", not confirmed";

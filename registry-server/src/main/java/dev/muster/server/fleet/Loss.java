@@ -29,7 +29,7 @@ record Loss(
         boolean inMaintenance) {
     /**
      * Values of {@code acknowledgedBy} for a loss that is excused by maintenance or replaced. Such a loss is presented as
-     * acknowledged, because clients of earlier releases know no other way in which a loss stops counting.
+     * acknowledged.
      */
     private static final String MAINTENANCE = "maintenance";
 

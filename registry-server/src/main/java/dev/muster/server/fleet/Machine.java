@@ -18,7 +18,7 @@ record Machine(
     /** The state of the keeper. */
     enum Keeper {
         PUBLISHES,
-        /** It has a release up to 0.7.0, which publishes no units. */
+        /** Its registration, for example in an old backup, does not say that it publishes units. */
         OLDER,
         /** The registry refuses its reports. */
         REFUSED,

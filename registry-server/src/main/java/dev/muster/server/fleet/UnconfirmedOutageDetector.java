@@ -2,7 +2,6 @@
 package dev.muster.server.fleet;
 
 import dev.muster.core.RegistryState;
-import dev.muster.core.event.Outages;
 import dev.muster.core.maintenance.CoverageRules;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
@@ -49,13 +48,9 @@ final class UnconfirmedOutageDetector {
         return ofAbsent.keySet().stream();
     }
 
-    /**
-     * Whether all instances of the service are in maintenance without a confirmation. False below feature level 6, where nobody can
-     * confirm.
-     */
+    /** Whether all instances of the service are in maintenance without a confirmation. */
     boolean isUnconfirmed(ServiceName name, List<DecodedInstanceCache.Item> items) {
-        if (state.featureLevel() < Outages.FEATURE_LEVEL
-                || state.maintenance().isEmpty()
+        if (state.maintenance().isEmpty()
                 || CoverageRules.isExempt(name.namespace())
                 || !items.stream().allMatch(item -> item.instance().inMaintenance())) {
             return false;

@@ -70,7 +70,7 @@ public final class UnitList {
                 .setWanted(report.wanted())
                 .setSinceMillis(machine.isCurrent() ? report.sinceMillis() : machine.sinceMillis())
                 .setNote(note(unit));
-        // Omit the reported details if the state is unknown: a keeper of an older release publishes no reports, and may
+        // Omit the reported details if the state is unknown: the keeper publishes no reports, and may
         // have deployed anything since the last one.
         if (state != UnitState.UNIT_STATE_UNKNOWN) {
             described.setPhase(report.phase()).setRelease(report.release()).setDeployedBy(report.deployedBy());

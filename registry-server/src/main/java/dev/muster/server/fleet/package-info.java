@@ -5,7 +5,7 @@
  *
  * <p>For the fleet calls (docs/reference/fleet.md), {@code server.fleet.Fleet#read} combines one state with the events up to that
  * state. {@code LossTracker} derives the lost instances from those events, and {@code ReplacementMatcher} pairs lost instances with new
- * ones. From feature level 6 on, {@code OutageChanges} keeps the last loss of each dead service in the state.
+ * ones. {@code OutageChanges} keeps the last loss of each dead service in the state.
  *
  * <h2>Losses are derived from events on demand</h2>
  *

@@ -18,8 +18,7 @@ public record BootstrapSetting(boolean isOn, Consumer<String> onWait) {
     public static final BootstrapSetting ON = new BootstrapSetting(true, reason -> {});
 
     /**
-     * The placeholder cluster id that a node announces when it refuses to found a cluster. The refusal is not a new field,
-     * because older releases would ignore that, whereas every release waits while a peer announces a cluster id without members.
+     * The placeholder cluster id that a node announces when it refuses to found a cluster. A node waits while a peer announces a cluster id without members.
      */
     static final String REFUSAL = "waiting";
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.founding;
 
+import dev.muster.reserved.FeatureLevels;
 import dev.muster.core.Limits;
 import dev.muster.internal.v1.IdentifyRequest;
 import dev.muster.internal.v1.IdentifyResponse;
@@ -58,9 +59,6 @@ public final class Founding {
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
     private static final Duration REMINDER_INTERVAL = Duration.ofMinutes(10);
 
-    /** The highest feature level of release 0.8.0, the last one that has founded clusters without storing their level. */
-    private static final int UNSTORED_LEVEL = 6;
-
     private final DataFolder folder;
     private final Peer self;
     private final Map<String, Peer> configured;
@@ -102,12 +100,10 @@ public final class Founding {
 
     /**
      * The feature level at which the cluster begins if its state is still empty. It is the stored one, because a founder can be restarted
-     * before the first term, and at most that of this release, because a later one may have stored it.
+     * before the first term. It is also one at which this release serves, because another release may have stored it, or none.
      */
     public static int featureLevel(Identity identity) {
-        return identity.foundingLevel() == 0
-                ? UNSTORED_LEVEL
-                : Math.min(identity.foundingLevel(), Limits.FEATURE_LEVEL);
+        return Math.clamp(identity.foundingLevel(), FeatureLevels.FLOOR, FeatureLevels.NEWEST);
     }
 
     /**
@@ -305,7 +301,7 @@ public final class Founding {
                                 + (backup.isEmpty() ? "no" : "a")
                                 + " restored backup, and node " + node + " has "
                                 + (answer.getBackup().isEmpty() ? "none" : backup.isEmpty() ? "one" : "another one")
-                                + "; empty their data folders and restore the same backup into each of them");
+                                + "; empty their data folders and restore the same backup into each of them, and start the same release");
             }
         });
     }

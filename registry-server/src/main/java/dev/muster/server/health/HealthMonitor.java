@@ -140,7 +140,7 @@ public final class HealthMonitor implements AutoCloseable {
                 evidence -> node.replica.observe(StepDownReason.FAILED_SELF_CHECK, evidence));
         SlowDiskCheck slowDisk = new SlowDiskCheck(diskProbe::latencyMillis, node.reports::add);
         StateComparison stateComparison = new StateComparison(node.folder.identity(), reactions, diskLoop);
-        DefaultQuota quota = new DefaultQuota(this::propose, node.replica::enforceQuota, loop::nanos);
+        DefaultQuota quota = new DefaultQuota(this::propose, loop::nanos);
         Runnable checkMemory = () ->
                 node.health.setMemory(quota.run(node.replica.state(), isLeader(), Heap.measure(), peers.heapBytes()));
         loop.execute(checkMemory);

@@ -172,7 +172,7 @@ public final class NodeReports {
         });
     }
 
-    /** Submits a report of any node to the Raft log; only the leader can. The node may run an older version. */
+    /** Submits a report of any node to the Raft log; only the leader can. */
     public static CompletableFuture<Void> submit(Replica leader, String node, String text) {
         Command command = Command.newBuilder()
                 .setNodeReport(NodeReport.newBuilder().setNode(node).setText(toLine(text)))

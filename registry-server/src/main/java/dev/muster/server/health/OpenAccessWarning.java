@@ -6,7 +6,6 @@ import static dev.muster.core.access.AccessControl.ANONYMOUS;
 import dev.muster.config.node.TlsMode;
 import dev.muster.core.RegistryState;
 import dev.muster.core.access.AccessControl;
-import dev.muster.reserved.FeatureLevels;
 import dev.muster.v1.Permission;
 import java.util.List;
 
@@ -24,7 +23,6 @@ final class OpenAccessWarning {
         boolean hasOperator = access.withoutPrincipal(ANONYMOUS).restricted().hasOperator();
         return List.of(
                 "access is open although TLS is required, so each client may change everything and read backups; "
-                        + (state.featureLevel() < FeatureLevels.ACCESS_CONTROL ? "run 'muster upgrade finish', " : "")
                         + (hasOperator
                                 ? ""
                                 : "admit yourself with 'muster access grant NAME operator' and 'muster access certificate NAME NAME'"

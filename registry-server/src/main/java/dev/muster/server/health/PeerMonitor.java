@@ -33,9 +33,6 @@ final class PeerMonitor {
     /** The number of check runs between two status calls to a healthy member that includes its health in its ping replies. */
     static final int STATUS_INTERVAL = 30;
 
-    /** The runs between two status calls to an idle member of a release before 0.5.0. */
-    static final int OLDER_STATUS_INTERVAL = 5;
-
     /** The runs between two large pings on a healthy link. */
     private static final int LARGE_PING_INTERVAL = 10;
 
@@ -211,7 +208,7 @@ final class PeerMonitor {
     /**
      * Returns the number of check runs between two status calls to the member; status calls cost much more than pings. The result
      * is 1 while the Raft port does not answer, to tell a broken link from a stopped member, and while the member is degraded or
-     * a call to it has failed. It is also 1 for a lagging member whose ping replies include no health, because the check of log
+     * a call to it has failed. It is also 1 for a member whose ping replies include no health, because the check of log
      * replication needs its applied index.
      */
     private int statusInterval(Peer peer) {
@@ -221,10 +218,7 @@ final class PeerMonitor {
                 || !raftPorts.passing().contains(peer)) {
             return 1;
         }
-        if (seen.pingsCarryHealth) {
-            return STATUS_INTERVAL;
-        }
-        return seen.status.getAppliedIndex() >= replica.progress().commitIndex() ? OLDER_STATUS_INTERVAL : 1;
+        return seen.pingsCarryHealth ? STATUS_INTERVAL : 1;
     }
 
     /** Makes the next run check the client port of the member, because another call to that port has failed. Thread-safe. */

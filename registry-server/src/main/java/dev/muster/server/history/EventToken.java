@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
  * the next event, with a checksum. Clients treat it as opaque bytes. It is valid on every node of the cluster.
  * Stateless.
  *
- * <p>A token is not tied to the query that it belongs to. If it were, nodes of 0.2.0 could not read it during an upgrade, and
- * programs that compute {@code from} or {@code before} again for each page would be refused. With another filter or order, a page
+ * <p>A token is not tied to the query that it belongs to. If it were, programs that compute {@code from} or {@code before} again for each page would be refused. With another filter or order, a page
  * has the events that match from the position on, and can be empty.
  */
 final class EventToken {

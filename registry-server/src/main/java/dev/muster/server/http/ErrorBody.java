@@ -2,7 +2,6 @@
 package dev.muster.server.http;
 
 import com.google.gson.JsonObject;
-import dev.muster.status.EventAndErrorDetails;
 import dev.muster.v1.Error;
 import dev.muster.v1.ErrorKind;
 import dev.muster.v1.Reason;
@@ -23,7 +22,7 @@ final class ErrorBody {
         // NOT_LEADER is reported as UNAVAILABLE, because HTTP clients do not look for the leader.
         Reason reason = error.getReason() == Reason.REASON_NOT_LEADER ? Reason.REASON_UNAVAILABLE : error.getReason();
         JsonObject body = body(reason.name().substring(REASON_PREFIX.length()), ErrorText.of(error), hint(error));
-        addKind(body, EventAndErrorDetails.kind(error));
+        addKind(body, error.getKind());
         if (error.getIncarnation() != 0) {
             body.addProperty("incarnation", error.getIncarnation());
         }
@@ -114,7 +113,7 @@ final class ErrorBody {
                 "send a valid token (Authorization: Bearer TOKEN), or use a client certificate";
             case REASON_PERMISSION_DENIED -> "ask an operator for a role with this permission";
             case REASON_NOT_FOUND, REASON_SESSION_UNKNOWN ->
-                EventAndErrorDetails.kind(error) == ErrorKind.ERROR_KIND_LOCK_NOT_HELD
+                error.getKind() == ErrorKind.ERROR_KIND_LOCK_NOT_HELD
                         ? "do not repeat the request; GET /v1/locks shows who holds the lock now"
                         : "check the name, and the namespace of a service";
             case REASON_LEASE_UNKNOWN -> "grant a new lease and register again";

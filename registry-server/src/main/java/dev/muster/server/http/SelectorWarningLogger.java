@@ -7,7 +7,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Logs a warning, once, when a request to a monitoring path has a selector that cannot be applied. The request gets all instances
- * instead of an error, because release 0.5.0 answered such requests, and an error would break the monitoring that sends them.
+ * instead of an error, because an error would break the monitoring that sends them.
  * Thread-safe.
  *
  * <p>{@code /metrics/services} says in its first line that it applies no selector. If a selector tests the metadata where it

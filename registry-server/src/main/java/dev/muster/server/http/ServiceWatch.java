@@ -97,7 +97,7 @@ final class ServiceWatch implements ServerSentEvents.Format {
                         : ServerSentEvents.event(type, token, parsed));
     }
 
-    /** Returns a heartbeat. It is a comment and not an event, because clients of earlier releases expect no other event types. */
+    /** Returns a heartbeat. It is a comment and not an event, because clients expect no other event types. */
     private static Body heartbeat(Header header) {
         String age = header.getAgeMillis() < 0 ? "" : ", age " + header.getAgeMillis() + " ms";
         return ServerSentEvents.comment("revision " + header.getRevision() + age);

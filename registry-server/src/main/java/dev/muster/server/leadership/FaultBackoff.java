@@ -9,8 +9,7 @@ import java.time.Duration;
  * again. The backoff doubles until the fault is forgotten. All times are monotonic nanoseconds. Not thread-safe.
  *
  * <p>The backoff is at most 10 minutes, or 4 hours after a slow disk or congestion. {@code muster leader transfer}
- * ignores it. If the fault remains, that command warns, and the node steps down again. A node of an older release
- * counts as fit even if its disk is full.
+ * ignores it. If the fault remains, that command warns, and the node steps down again.
  */
 final class FaultBackoff {
     /** A fault is forgotten when it has not shown for this time and one further backoff. */

@@ -78,12 +78,6 @@
  * another, the leadership circled between the two); handing over because of a remembered fault (it would undo the
  * transfer of an operator who has repaired the node); a field in the event of the new leader (the request that carries
  * the reason can be lost, and the field needs a feature level).
- *
- * <h2>Earlier releases</h2>
- *
- * <p>Nodes up to 0.6.0 tell no fitness, and count as fit unless they are degraded. They do not abstain on request. As
- * leaders they choose successors by their own rules, and report no reason. Nodes of 0.7.0 send no term with the request
- * to abstain, and ignore the term that they receive.
  */
 @NullMarked
 package dev.muster.server.leadership;

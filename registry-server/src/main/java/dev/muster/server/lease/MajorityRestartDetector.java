@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>After such a restart, lease expiry waits up to {@link #WAIT} for clients to reconnect. For that long, a restarted node sends
  * notices to the others. Each member thus knows when the wait ends, and learns from the leader which leases have not been renewed
- * yet, so the next leader can continue the wait. Members of older releases send no notices. Confined to the event loop.
+ * yet, so the next leader can continue the wait. Confined to the event loop.
  */
 final class MajorityRestartDetector {
     /**

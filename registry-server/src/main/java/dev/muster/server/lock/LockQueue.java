@@ -46,7 +46,6 @@ final class LockQueue {
 
     private final String name;
     private final TermCommandSubmitter log;
-    private final LockTurnScheduler watched;
     private final EventLoop loop;
     private final BiConsumer<LockQueue, Boolean> attend;
 
@@ -73,12 +72,10 @@ final class LockQueue {
     LockQueue(
             String name,
             TermCommandSubmitter log,
-            LockTurnScheduler watched,
             EventLoop loop,
             BiConsumer<LockQueue, Boolean> attend) {
         this.name = name;
         this.log = log;
-        this.watched = watched;
         this.loop = loop;
         this.attend = attend;
     }
@@ -141,9 +138,6 @@ final class LockQueue {
         long now = loop.nanos();
         LockState lock = LockState.of(log.state(), name);
         timer.follow(lock.hold(), now);
-        if (lock.hasHolder()) {
-            watched.endTurn(name, now);
-        }
         for (var call = arrivals.poll(); call != null; call = arrivals.poll()) {
             arrive(call, lock, now);
         }
@@ -301,22 +295,12 @@ final class LockQueue {
 
     /** Submits a command that frees the lock, together with the grant to the next waiter. */
     private void endHold(Command.Builder command, Consumer<Result> onSettled) {
-        long now = loop.nanos();
-        if (watched.beginTurn(name, now)) {
-            schedule(LockTurnScheduler.TURN, this::advance);
-            write(command, null, onSettled);
-        } else {
-            write(command, waiters.next(now), onSettled);
-        }
+        write(command, waiters.next(loop.nanos()), onSettled);
     }
 
-    /**
-     * Grants a free lock to the next waiter. While the lock is deliberately left free for clients that only watch it
-     * ({@link LockTurnScheduler}), it is granted only if the wait time of that waiter is over.
-     */
     private void grantFreeLock(long now) {
         Waiter first = waiters.next(now);
-        if (first != null && (!watched.isTurn(name, now) || first.isOverdue(now))) {
+        if (first != null) {
             write(null, first, result -> {});
         }
     }

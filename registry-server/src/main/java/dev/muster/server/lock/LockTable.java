@@ -7,7 +7,6 @@ import dev.muster.core.hash.Fingerprint;
 import dev.muster.core.lock.LockHold;
 import dev.muster.core.name.ServiceName;
 import dev.muster.internal.v1.Command;
-import dev.muster.internal.v1.ReportWatchedLocksRequest;
 import dev.muster.internal.v1.Stamp;
 import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.Replica;
@@ -64,7 +63,6 @@ public final class LockTable implements ReplicaListener {
     /** The queues that have to advance after each state change. */
     private final Set<LockQueue> attentive = new LinkedHashSet<>();
 
-    private final LockTurnScheduler watched = new LockTurnScheduler();
     private final LateAcquireFilter released = new LateAcquireFilter();
     private volatile boolean anyAttentive;
     /** Null unless this node is the leader. */
@@ -131,14 +129,6 @@ public final class LockTable implements ReplicaListener {
                         loop);
     }
 
-    /** Notes that clients watch these locks. */
-    public void watched(ReportWatchedLocksRequest report) {
-        if (report.getNamesCount() > WatchReporter.MAX_NAMES) {
-            throw Rejection.invalid("names", report.getNamesCount(), "at most " + WatchReporter.MAX_NAMES);
-        }
-        loop.execute(() -> watched.report(report.getNamesList(), loop.nanos()));
-    }
-
     @Override
     public void onLeadership(Leadership leadership) {
         loop.execute(this::followLeadership);
@@ -197,7 +187,7 @@ public final class LockTable implements ReplicaListener {
 
     private LockQueue queue(String name, TermCommandSubmitter current) {
         ticks.start();
-        return queues.computeIfAbsent(name, missing -> new LockQueue(name, current, watched, loop, this::attend));
+        return queues.computeIfAbsent(name, missing -> new LockQueue(name, current, loop, this::attend));
     }
 
     private void attend(LockQueue queue, boolean wanted) {
@@ -231,7 +221,6 @@ public final class LockTable implements ReplicaListener {
 
     private void sweep() {
         followLeadership();
-        watched.forgetOld(loop.nanos());
         released.forgetOld(loop.nanos());
         if (log != null) {
             searchHolds(log);

@@ -7,8 +7,6 @@
  * and a {@code HoldTimer}, and decides with the {@code LockState} of the newest state. Grants, releases and expiries are
  * commands, which {@code LockChanges} executes. Renewals and refusals are answered from memory, after
  * {@code TermCommandSubmitter#answerWhenConfirmed}. Grants beyond the {@code EventBudget}, and their releases, have no events.
- * {@code WatchReporter} and {@code LockTurnScheduler} periodically leave a lock free, so that clients of 0.3.0, which do not use the
- * queue, can take it.
  */
 @NullMarked
 package dev.muster.server.lock;

@@ -82,7 +82,7 @@ public final class FeatureLevelUpgrade {
             if (failure != null) {
                 return name + " does not answer";
             }
-            int supported = Math.max(1, status.getSupportedFeatureLevel());
+            int supported = status.getSupportedFeatureLevel();
             return supported < level
                     ? name + " runs version " + status.getVersion() + ", which supports level " + supported
                     : null;

@@ -23,20 +23,16 @@ import java.util.function.LongSupplier;
  */
 public final class DefaultQuota {
     private final Consumer<SetQuota> propose;
-    private final Consumer<Quota> enforce;
     private final PeakUse peakUse;
-    private Quota leaderQuota = Quota.NONE;
 
     /**
      * Creates an instance that has not run yet.
      *
      * @param propose submits the command; the next run repeats one that has failed
-     * @param enforce takes the quota that this node has to enforce while the state has none
      * @param nanos a monotonic clock
      */
-    public DefaultQuota(Consumer<SetQuota> propose, Consumer<Quota> enforce, LongSupplier nanos) {
+    public DefaultQuota(Consumer<SetQuota> propose, LongSupplier nanos) {
         this.propose = propose;
-        this.enforce = enforce;
         this.peakUse = new PeakUse(nanos);
     }
 
@@ -49,13 +45,8 @@ public final class DefaultQuota {
         long wanted = HeapShares.defaultQuota(smallest);
         long used = state.usedBytes();
         long peak = peakUse.record(used);
-        // Only the leader keeps a provisional quota. A follower may not have applied the whole log yet, so it does not
-        // know the usage that a first quota has to cover.
-        Quota next = leaderQuota.withDefault(target(leaderQuota, smallest, used, peak), used);
         Quota current = state.quota();
-        leaderQuota = leads && current.isNone() ? next : Quota.NONE;
-        enforce.accept(leaderQuota);
-        if (leads && state.featureLevel() >= Quota.FEATURE_LEVEL && !current.byOperator()) {
+        if (leads && !current.byOperator()) {
             long target = target(current, smallest, used, peak);
             // Raise the quota only when all heaps are known: a member that does not answer may have the smallest.
             boolean awaitsHeaps = !current.isNone() && wanted > current.bytes() && otherHeaps.contains(0L);
@@ -63,7 +54,7 @@ public final class DefaultQuota {
                 propose.accept(SetQuota.newBuilder().setBytes(target).build());
             }
         }
-        return new Memory(own, smallest, next);
+        return new Memory(own, smallest);
     }
 
     /** Returns the size that the quota should have now. */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.memory;
 
-import dev.muster.core.Quota;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.ServiceEntry;
 import java.util.Comparator;
@@ -13,15 +12,9 @@ import java.util.PriorityQueue;
  *
  * @param heap its own heap
  * @param smallestHeapBytes the smallest heap of the members that have answered it; 0 before the first check
- * @param leaderQuota the quota that it enforces as the leader while the state has none
  */
-public record Memory(Heap heap, long smallestHeapBytes, Quota leaderQuota) {
-    public static final Memory UNKNOWN = new Memory(new Heap(0, 0), 0, Quota.NONE);
-
-    /** The quota that applies to this state. */
-    public Quota quotaOf(RegistryState state) {
-        return state.quota().isNone() ? leaderQuota : state.quota();
-    }
+public record Memory(Heap heap, long smallestHeapBytes) {
+    public static final Memory UNKNOWN = new Memory(new Heap(0, 0), 0);
 
     /** The quota that follows from the heaps. */
     public long defaultQuota() {

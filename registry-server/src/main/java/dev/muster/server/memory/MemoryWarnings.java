@@ -26,7 +26,7 @@ public final class MemoryWarnings {
     /** Returns those of the warnings that concern the quotas. */
     public static List<String> ofQuotas(RegistryState state, Memory memory, boolean leads) {
         List<String> warnings = new ArrayList<>();
-        Quota quota = memory.quotaOf(state);
+        Quota quota = state.quota();
         if (leads && isHigh(state.usedBytes(), quota.bytes())) {
             warnings.add("the memory quota is " + use(state.usedBytes(), quota.bytes())
                     + ", and growth beyond it is refused" + largestServices(state)

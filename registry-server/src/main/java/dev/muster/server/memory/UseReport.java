@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.memory;
 
-import dev.muster.core.NamespaceShares;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.NamespaceSizes;
 import dev.muster.core.catalog.ServiceEntry;
@@ -37,9 +36,6 @@ public final class UseReport {
                 kind("pairs", state.pairs().heapBytes()),
                 kind("access", state.access().heapBytes()),
                 kind("maintenance", state.maintenance().heapBytes())));
-        if (state.featureLevel() < NamespaceShares.FEATURE_LEVEL) {
-            kinds.add(kind("results", state.results().heapBytes()));
-        }
         kinds.sort(Comparator.comparingLong(KindUse::getBytes).reversed());
         return kinds;
     }

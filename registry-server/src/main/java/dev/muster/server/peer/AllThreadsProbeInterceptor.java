@@ -14,7 +14,7 @@ import java.time.Duration;
  * new connection at once, and the connections of a busy thread would look dead. Thread-safe.
  */
 public record AllThreadsProbeInterceptor(Platform platform) implements ServerInterceptor {
-    /** The header that marks such a health check. Releases up to 0.5.0 ignore it. */
+    /** The header that marks such a health check. */
     static final Metadata.Key<String> MARK = Metadata.Key.of("muster-all-threads", Metadata.ASCII_STRING_MARSHALLER);
 
     @Override

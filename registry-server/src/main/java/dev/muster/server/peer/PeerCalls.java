@@ -14,8 +14,6 @@ import dev.muster.internal.v1.ReportDisconnectRequest;
 import dev.muster.internal.v1.ReportDisconnectResponse;
 import dev.muster.internal.v1.ReportRequest;
 import dev.muster.internal.v1.ReportResponse;
-import dev.muster.internal.v1.ReportWatchedLocksRequest;
-import dev.muster.internal.v1.ReportWatchedLocksResponse;
 import dev.muster.server.founding.PeerDiscovery;
 import dev.muster.server.history.EventPeers;
 import dev.muster.server.replica.ReplicaException;
@@ -29,7 +27,6 @@ import dev.muster.v1.ListExpiringResponse;
 import dev.muster.v1.ListProblemsRequest;
 import dev.muster.v1.ListProblemsResponse;
 import dev.muster.v1.ProblemsGrpc;
-import dev.muster.v1.Reason;
 import dev.muster.v1.StatusRequest;
 import dev.muster.v1.StatusResponse;
 import io.grpc.Channel;
@@ -128,16 +125,6 @@ public final class PeerCalls implements PeerDiscovery, EventPeers, AutoCloseable
                         .reportDisconnect(request, answer));
     }
 
-    /** Tells the leader at host:port which locks are watched here. */
-    public CompletableFuture<ReportWatchedLocksResponse> reportWatchedLocks(
-            String address, ReportWatchedLocksRequest request) {
-        return call(
-                address,
-                (channel, answer) -> PeersGrpc.newStub(channel)
-                        .withDeadline(connector.deadlineAfter(REPORT_TIMEOUT))
-                        .reportWatchedLocks(request, answer));
-    }
-
     @Override
     public CompletableFuture<FetchEventsResponse> fetchEvents(String address, FetchEventsRequest request) {
         return call(
@@ -180,7 +167,7 @@ public final class PeerCalls implements PeerDiscovery, EventPeers, AutoCloseable
                         .withDeadline(connector.deadlineAfter(IDENTIFY_TIMEOUT))
                         .listExpiring(
                                 ListExpiringRequest.newBuilder().setLocal(true).build(), answer),
-                PeerCalls::failureOfNewCall);
+                failure -> new ReplicaException(Statuses.error(failure)));
     }
 
     /** Asks the node at host:port for its own problems. {@code headers} name the caller. */
@@ -191,13 +178,7 @@ public final class PeerCalls implements PeerDiscovery, EventPeers, AutoCloseable
                         .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
                         .withDeadline(connector.deadlineAfter(IDENTIFY_TIMEOUT))
                         .list(ListProblemsRequest.newBuilder().setLocal(true).build(), answer),
-                PeerCalls::failureOfNewCall);
-    }
-
-    private static Throwable failureOfNewCall(Throwable failure) {
-        return Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
-                ? ReplicaException.of(Reason.REASON_UNSUPPORTED, "it runs an earlier release")
-                : new ReplicaException(Statuses.error(failure));
+                failure -> new ReplicaException(Statuses.error(failure)));
     }
 
     /** Requests the newest state hashes of the node at host:port. */

@@ -84,7 +84,7 @@ public final class RefusedCertificates {
                                         ? " identifies no principal"
                                         : " has no access any more"))
                 .setRemedy(
-                        "if the client should have access, as after a restore, run its 'hosts.sh deploy' or 'hosts.sh setup' again,"
+                        "if the client should have access, as after a restore, run its 'muster deploy' or 'hosts.sh setup' again,"
                                 + " or use 'muster access grant' and 'muster access certificate'; otherwise stop it")
                 .build();
     }

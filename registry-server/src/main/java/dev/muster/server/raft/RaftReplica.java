@@ -2,7 +2,6 @@
 package dev.muster.server.raft;
 
 import dev.muster.core.Limits;
-import dev.muster.core.Quota;
 import dev.muster.core.RegistryState;
 import dev.muster.core.apply.CommandResult;
 import dev.muster.internal.v1.Barrier;
@@ -13,7 +12,6 @@ import dev.muster.server.leadership.Evidence;
 import dev.muster.server.leadership.Fitness;
 import dev.muster.server.leadership.LeadershipController;
 import dev.muster.server.leadership.StepDownReason;
-import dev.muster.server.memory.LeaderQuota;
 import dev.muster.server.metrics.RaftMetrics;
 import dev.muster.server.raft.config.RaftGroupConfig;
 import dev.muster.server.raft.config.RaftOptions;
@@ -74,7 +72,6 @@ public final class RaftReplica implements Replica {
     private final String node;
     private final ReplicaComponents parts;
     private final WriteGate writeGate = new WriteGate();
-    private final LeaderQuota leaderQuota = new LeaderQuota(this::state);
     private final AtomicBoolean closed = new AtomicBoolean();
 
     private RaftReplica(String node, ReplicaComponents parts) {
@@ -166,14 +163,13 @@ public final class RaftReplica implements Replica {
     public CompletableFuture<Result> submit(Command command) {
         ReplicaException rejection = rejectionOf(command);
         return rejection == null
-                ? leaderQuota.submit(
-                        command, admitted -> parts.groupCommit.submit(admitted).thenApply(CommandResult::parsed))
+                ? parts.groupCommit.submit(command).thenApply(CommandResult::parsed)
                 : CompletableFuture.failedFuture(rejection);
     }
 
     @Override
     public List<CompletableFuture<CommandResult>> submitAll(List<Command> commands) {
-        return !leaderQuota.isReached() && commands.stream().allMatch(command -> rejectionOf(command) == null)
+        return commands.stream().allMatch(command -> rejectionOf(command) == null)
                 ? parts.groupCommit.submitAll(commands)
                 : Replica.super.submitAll(commands);
     }
@@ -187,11 +183,6 @@ public final class RaftReplica implements Replica {
      */
     public void rejectWrites(Optional<String> reason) {
         writeGate.setReason(reason);
-    }
-
-    /** Sets the quota that this node enforces as the leader while the state has none. */
-    public void enforceQuota(Quota quota) {
-        leaderQuota.set(quota);
     }
 
     /**

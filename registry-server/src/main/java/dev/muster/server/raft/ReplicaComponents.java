@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft;
 
+import org.apache.ratis.protocol.RaftPeer;
+import dev.muster.server.raft.election.FloorVoters;
 import dev.muster.server.leadership.LeadershipController;
 import dev.muster.server.leadership.StepDownReason;
 import dev.muster.server.memory.HeapShortage;
@@ -272,7 +274,8 @@ final class ReplicaComponents {
                         verifier,
                         damagedCopies,
                         commits,
-                        this::abstains)))
+                        this::abstains,
+ this::mayAskForVote)))
                 // RECOVER keeps the existing data. The default option of Ratis formats the storage.
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
@@ -280,7 +283,7 @@ final class ReplicaComponents {
 
     private LeaderLivenessProbe createLeaderProbe() {
         PeerObservationExchange views = new PeerObservationExchange(
-                division, port(), pings, members, () -> located().state().featureLevel());
+                division, port(), pings, members);
         SilentLeaderDetector silence = new SilentLeaderDetector(
                 HeartbeatTimes.of(options.electionTimeoutMin()), timeouts, failoverTimings, views, System::nanoTime);
         views.serve(silence, timeouts.congestion(), turns, controller::onAskedToAbstain, listeners);
@@ -421,6 +424,11 @@ final class ReplicaComponents {
 
     private boolean abstains() {
         return controller.abstains();
+    }
+
+    private boolean mayAskForVote(RaftPeer member) {
+        return FloorVoters.mayAsk(
+                located().state().featureLevel(), timeout -> pings.view(addresses.locate(member), timeout));
     }
 
     private LeadershipTracker.Dependencies leadershipDependencies() {

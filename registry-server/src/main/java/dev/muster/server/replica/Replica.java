@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.replica;
 
+import dev.muster.reserved.FeatureLevels;
 import dev.muster.core.RegistryState;
 import dev.muster.core.apply.CommandResult;
 import dev.muster.core.validation.Validation;
@@ -31,7 +32,16 @@ public interface Replica extends AutoCloseable {
 
     /** The validation rules for requests at the active feature level. */
     default Validation rules() {
-        return Validation.forFeatureLevel(state().featureLevel());
+        return Validation.forFeatureLevel(Math.max(state().featureLevel(), FeatureLevels.FLOOR));
+    }
+
+    /** Why this node serves no client at the feature level of its state; empty from {@link FeatureLevels#FLOOR} on, and without a state. */
+    default Optional<String> belowFloor() {
+        int level = state().featureLevel();
+        return level == 0 || level >= FeatureLevels.FLOOR
+                ? Optional.empty()
+                : Optional.of("its state has feature level " + level + " (expected: " + FeatureLevels.FLOOR
+                        + "); the cluster raises the level when a majority of the nodes runs this release");
     }
 
     /** The newest applied state with its position in the log. One volatile read. */

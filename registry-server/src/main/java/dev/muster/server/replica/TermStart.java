@@ -1,14 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.replica;
 
-import dev.muster.core.Quota;
+import java.util.Optional;
+import dev.muster.internal.v1.SetQuota;
+import dev.muster.internal.v1.RaiseFeatureLevel;
+import dev.muster.core.replay.PastRules;
+import dev.muster.reserved.FeatureLevels;
 import dev.muster.core.RegistryState;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Genesis;
 import dev.muster.internal.v1.Stamp;
 import dev.muster.internal.v1.TermStarted;
 
-/** Creates the first command of a term. In a new or restored cluster it also begins the epoch. Stateless. */
+/** Creates the commands that a leader applies before it serves. In a new or restored cluster the first one also begins the epoch. Stateless. */
 public final class TermStart {
     private TermStart() {}
 
@@ -32,6 +36,20 @@ public final class TermStart {
     }
 
     /**
+     * Returns the next command that the state needs after the first one of the term; empty if the leader can serve. A cluster below
+     * {@link FeatureLevels#FLOOR} is raised to that level, and then gets the quota that lower levels lack.
+     */
+    public static Optional<Command> next(String node, Genesis genesis, RegistryState state) {
+        Command.Builder command = Command.newBuilder().setStamp(Stamp.newBuilder().setNode(node));
+        if (state.featureLevel() < FeatureLevels.FLOOR) {
+            return Optional.of(command.setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(FeatureLevels.FLOOR)).build());
+        }
+        return state.quota().isNone() && genesis.getQuotaBytes() > 0
+                ? Optional.of(command.setSetQuota(SetQuota.newBuilder().setBytes(genesis.getQuotaBytes())).build())
+                : Optional.empty();
+    }
+
+    /**
      * Adapts the proposed genesis to the state. If the state has a feature level, as that of a backup does, it keeps
      * this level, its quota and its access rules. Fields that need a higher feature level are cleared, because the core
      * rejects a genesis with a higher level than the state, or with a field of such a level.
@@ -43,9 +61,6 @@ public final class TermStart {
                     .clearOperatorCertificate()
                     .clearQuotaBytes();
         }
-        if (fitted.getFeatureLevel() < Quota.FEATURE_LEVEL) {
-            fitted.clearQuotaBytes();
-        }
-        return (fitted.getFeatureLevel() < 4 ? fitted.clearLockPauseMillis() : fitted).build();
+        return (PastRules.at(fitted.getFeatureLevel()).hasSafeRestores() ? fitted : fitted.clearLockPauseMillis()).build();
     }
 }

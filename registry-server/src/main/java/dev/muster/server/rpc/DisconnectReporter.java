@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc;
 
-import dev.muster.core.catalog.Suspects;
 import dev.muster.encoded.v1.EncodedServerFrame;
 import dev.muster.internal.v1.ReportDisconnectRequest;
 import dev.muster.server.lease.CrashDetector;
@@ -79,9 +78,6 @@ public final class DisconnectReporter implements ServerInterceptor {
      */
     private void send(ReportDisconnectRequest report) {
         Leadership leadership = replica.leadership();
-        if (replica.state().featureLevel() < Suspects.FEATURE_LEVEL) {
-            return;
-        }
         if (leadership.leads()) {
             detector.onDisconnect(report);
         } else if (!leadership.leaderAddress().isEmpty() && unanswered.tryAcquire()) {

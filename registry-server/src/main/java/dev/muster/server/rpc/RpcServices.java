@@ -185,6 +185,7 @@ public final class RpcServices {
                 reads,
                 unary);
         accessChecks.addAll(List.of(sessions::checkAccess, watches::checkAccess));
+        FloorInterceptor floor = new FloorInterceptor(backend.replica());
         RateInterceptor limiter = new RateInterceptor(rates);
         AccessInterceptor access = new AccessInterceptor(backend.replica(), denials, dryRun);
 
@@ -214,9 +215,9 @@ public final class RpcServices {
                         unary),
                 new EventsService(backend.events(), reads, streamCloser, unary),
                 backups)) {
-            methods.add(service, callers, forwarder, limiter, access);
+            methods.add(service, floor, callers, forwarder, limiter, access);
         }
-        methods.add(sessions, callers, backend.disconnects(), forwarder, limiter, access);
+        methods.add(sessions, floor, callers, backend.disconnects(), forwarder, limiter, access);
         methods.add(new PeerService(node.peers(), backend, unary), tls.nodesOnly(), callers, forwarder, access);
         methods.complete();
         healthReporter.follow(backend.replica());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.storage;
 
+import dev.muster.reserved.FeatureLevels;
 import dev.muster.files.DurableFile;
 import dev.muster.server.storage.StorageException.Kind;
 import java.io.IOException;
@@ -407,8 +408,8 @@ public final class DataFolder implements AutoCloseable {
     }
 
     /**
-     * The fingerprint of the backup that existed when the folder was opened. Equal files have equal fingerprints; empty
-     * if there was no backup.
+     * The fingerprint of the backup that existed when the folder was opened. Empty if there was no backup. Equal files have
+     * equal fingerprints in releases with the same floor, to which a restore raises the state.
      */
     public String backupFingerprint() {
         return backupFingerprint;
@@ -425,7 +426,7 @@ public final class DataFolder implements AutoCloseable {
                 crc.update(buffer, 0, read);
             }
         }
-        return Files.size(file) + "-" + Long.toHexString(crc.getValue());
+        return Files.size(file) + "-" + Long.toHexString(crc.getValue()) + "-" + FeatureLevels.FLOOR;
     }
 
     /** The folder for snapshots that are being written or received. */

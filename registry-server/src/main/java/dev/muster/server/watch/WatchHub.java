@@ -168,15 +168,6 @@ public final class WatchHub implements ReplicaListener {
 
     // All methods below are confined to the event loop.
 
-    /** The names of the watched services of a namespace, in order. */
-    public List<String> watchedServices(String namespace) {
-        return services.keySet().stream()
-                .filter(name -> name.namespace().equals(namespace))
-                .map(ServiceName::service)
-                .sorted()
-                .toList();
-    }
-
     /** The state from which all frames are encoded until the next round. */
     RegistryState state() {
         return current;

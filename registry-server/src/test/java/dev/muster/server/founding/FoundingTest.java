@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.founding;
 
+import dev.muster.reserved.FeatureLevels;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -195,13 +196,6 @@ final class FoundingTest {
     }
 
     @Test
-    void founderOfTheFirstReleaseKeepsTheClusterAtLevelOne() throws InterruptedException {
-        others.answers("h2:1", supporting(Limits.FEATURE_LEVEL, "n2"));
-        others.answers("h3:1", empty("n3", "s3"));
-        assertThat(levelAfterARestart()).isEqualTo(1);
-    }
-
-    @Test
     void founderThatLearnsOfTheFoundingBeginsAtTheSameLevel() throws InterruptedException {
         String ownStorageId = folder.identity().storageId();
         others.answers(
@@ -214,22 +208,11 @@ final class FoundingTest {
     }
 
     @Test
-    void restartedFounderKeepsTheLevelOfItsOldestPeer() throws InterruptedException {
+    void founderStoresTheLevelOfItsOldestPeerAndBeginsAtTheFloor() throws InterruptedException {
         others.answers("h2:1", supporting(Limits.FEATURE_LEVEL, "n2"));
         others.answers("h3:1", supporting(5, "n3"));
-        assertThat(levelAfterARestart()).isEqualTo(5);
-    }
-
-    @Test
-    void founderThatIsToldNoLevelBeginsAtTheHighestThatItsPeersSupport() throws InterruptedException {
-        String ownStorageId = folder.identity().storageId();
-        others.answers(
-                "h2:1",
-                member("n2", "s2", "cluster", "n1", ownStorageId, "n2", "s2", "n3", "s3").toBuilder()
-                        .setSupportedFeatureLevel(Limits.FEATURE_LEVEL)
-                        .build());
-        others.answers("h3:1", supporting(5, "n3"));
-        assertThat(levelAfterARestart()).isEqualTo(5);
+        assertThat(levelAfterARestart()).isEqualTo(FeatureLevels.FLOOR);
+        assertThat(folder.identity().foundingLevel()).isEqualTo(5);
     }
 
     @Test

@@ -9,7 +9,6 @@ import dev.muster.server.history.EventHistory;
 import dev.muster.server.metrics.LinkFault;
 import dev.muster.server.metrics.NodeMetrics;
 import dev.muster.server.peer.PeerCalls;
-import dev.muster.server.raft.gossip.PingReply;
 import dev.muster.server.raft.gossip.RaftPortPinger;
 import dev.muster.server.raft.transport.PeerConnector;
 import dev.muster.server.raft.transport.PeerSecurity;
@@ -34,7 +33,6 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -157,30 +155,6 @@ final class PeerMonitorTest {
         }
         assertThat(reports).hasSize(1);
         assertThat(reports.get(0)).doesNotContain("Exception", "REASON_", "\n");
-    }
-
-    @Test
-    void idleOlderNodeIsAskedRarelyAndIsNoBrokenLinkWhenItStops() {
-        AtomicInteger questions = new AtomicInteger();
-        var answer = new AtomicReference<>(CompletableFuture.completedFuture(StatusResponse.newBuilder()
-                .setAppliedIndex(leader.progress().commitIndex())
-                .build()));
-        PeerMonitor idle = new PeerMonitor(
-                leader,
-                address -> answer.get().whenComplete((status, failure) -> questions.incrementAndGet()),
-                peer -> answer.get().thenApply(status -> new PingReply(Duration.ZERO, Optional.empty())),
-                peer -> largePing.get(),
-                reports::add);
-        for (int i = 0; i <= HealthCheck.THRESHOLD + 10 * PeerMonitor.OLDER_STATUS_INTERVAL; i++) {
-            idle.run();
-        }
-        assertThat(questions).hasValue(HealthCheck.THRESHOLD + 10);
-
-        answer.set(CompletableFuture.failedFuture(new IOException("refused")));
-        for (int i = 0; i < HealthCheck.THRESHOLD + 3; i++) {
-            idle.run();
-        }
-        assertThat(reports).singleElement().asString().startsWith("HOST_GREY: node n2 has not answered");
     }
 
     @Test

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.core.Rejection;
 import dev.muster.v1.Error;
-import dev.muster.v1.Reason;
 import org.junit.jupiter.api.Test;
 
 final class ErrorBodyTest {
@@ -19,14 +18,6 @@ final class ErrorBodyTest {
     void lostLockHasItsHintWhateverTheMessageSays() {
         assertThat(ErrorBody.json(lostLock.toBuilder().setMessage("other words").build()))
                 .contains(LOCK_KIND, LOCK_HINT);
-    }
-
-    @Test
-    void refusalsOfAnOlderLeaderGetTheirKinds() {
-        assertThat(ErrorBody.json(lostLock.toBuilder().clearKind().build())).contains(LOCK_KIND, LOCK_HINT);
-        assertThat(ErrorBody.json(
-                        Rejection.of(Reason.REASON_PERMISSION_DENIED, "no").error()))
-                .contains("\"kind\":\"MISSING_PERMISSION\"");
     }
 
     @Test

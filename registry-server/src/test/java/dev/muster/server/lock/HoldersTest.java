@@ -164,7 +164,7 @@ final class HoldersTest extends LockFixture {
     }
 
     @Test
-    void deregisteredLockOfAnOlderReleaseIsFreeAfterItsTtlAlthoughNobodyAsks() {
+    void deregisteredLockThatWasRegisteredIsFreeAfterItsTtlAlthoughNobodyAsks() {
         assertThat(register(Replicas.granted(real, TTL)).hasError()).isFalse();
         Replicas.done(
                 real,

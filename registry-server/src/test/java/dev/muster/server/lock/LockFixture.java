@@ -98,7 +98,7 @@ abstract class LockFixture {
                 RevokeLockRequest.newBuilder().setName(JOBS).setNow(now).build(), "", CALLER)));
     }
 
-    /** Tries to take the lock as clients of release 0.3.0 do. */
+    /** Tries to take the lock by registering its instance, as the holders in old data have done. */
     Result register(long lease) {
         RegisterRequest.Builder request = Replicas.register(JOBS, LockInstanceNames.HOLDER, lease).toBuilder();
         request.setAbsent(true).getInstanceBuilder().getKeyBuilder().setNamespace(LockInstanceNames.NAMESPACE);

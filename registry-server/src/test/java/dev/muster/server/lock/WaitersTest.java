@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.muster.internal.v1.Command;
-import dev.muster.internal.v1.ReportWatchedLocksRequest;
 import dev.muster.server.replica.Replicas;
 import dev.muster.v1.AcquireLockResponse;
 import dev.muster.v1.ListLocksRequest;
@@ -192,7 +191,7 @@ final class WaitersTest extends LockFixture {
     }
 
     @Test
-    void waiterFollowsAHolderOfAnOlderReleaseAtOnce() {
+    void waiterFollowsAHolderThatHasRegisteredAtOnce() {
         long lease = Replicas.granted(real, TTL);
         assertThat(register(lease).hasError()).isFalse();
         var ann = acquire("ann");
@@ -201,40 +200,6 @@ final class WaitersTest extends LockFixture {
         revokeLease(lease);
 
         assertThat(ann).isCompleted();
-    }
-
-    @Test
-    void watchedLockStaysFreeForThoseWhoWatchAndThenReturnsToTheQueue() {
-        AcquireLockResponse ann = hold("ann");
-        var bob = acquire("bob");
-        var cy = acquire("cy");
-        watch();
-
-        done(release(ann));
-        pass(100);
-        long lease = Replicas.granted(real, TTL);
-        assertThat(register(lease).hasError()).isFalse();
-        revokeLease(lease);
-
-        done(release(done(bob)));
-        assertThat(cy).as("the next turn is not due yet").isCompleted();
-    }
-
-    @Test
-    void turnThatNobodyUsesEndsAndDoesNotRefuseASingleTry() {
-        watch();
-        done(release(hold("ann")));
-        done(release(done(acquire(request("bob").setWaitMillis(0)))));
-
-        pass(LockTurnScheduler.TURN_INTERVAL.toMillis());
-        watch();
-        AcquireLockResponse cy = hold("cy");
-        var dee = acquire("dee");
-        done(release(cy));
-        pass(LockTurnScheduler.TURN.toMillis() - 1);
-        assertThat(dee).isNotDone();
-        pass(1);
-        assertThat(dee).isCompleted();
     }
 
     @Test
@@ -262,7 +227,7 @@ final class WaitersTest extends LockFixture {
     void queueIsNotIdleWhileOneOfItsTimersIsPending() {
         TermCommandSubmitter log = new TermCommandSubmitter(
                 replica, loop, () -> 0, replica.leadership().term());
-        LockQueue queue = new LockQueue(JOBS, log, new LockTurnScheduler(), loop, (attentive, wanted) -> {});
+        LockQueue queue = new LockQueue(JOBS, log, loop, (attentive, wanted) -> {});
         queue.acquire(new LockCall<>(
                 request("ann").setWaitMillis(500).build(), CALLER, loop.nanos(), new CompletableFuture<>()));
         loop.run();
@@ -297,10 +262,6 @@ final class WaitersTest extends LockFixture {
 
     private ListLocksResponse list(ListLocksRequest.Builder request) {
         return done(run(table.list(request.build(), name -> !name.equals("secret"))));
-    }
-
-    private void watch() {
-        table.watched(ReportWatchedLocksRequest.newBuilder().addNames(JOBS).build());
     }
 
     private void revokeLease(long lease) {

@@ -53,16 +53,6 @@ final class FeatureLevelUpgradeTest {
     }
 
     @Test
-    void memberOfTheFirstReleaseReportsNoSupportedLevelAndPreventsIt() {
-        answers("h2:1", "0.1.0", 0);
-
-        assertThatThrownBy(() -> raise(0))
-                .hasMessageContaining("node node-2 (h2:1) runs version 0.1.0, which supports level 1");
-        assertThat(leader.state().featureLevel()).isEqualTo(1);
-        assertThat(leader.submitted()).isEmpty();
-    }
-
-    @Test
     void levelsOutsideOfWhatTheLeaderSupportsAreRefused() {
         assertThatThrownBy(() -> raise(Limits.FEATURE_LEVEL + 1))
                 .isInstanceOf(Rejection.class)

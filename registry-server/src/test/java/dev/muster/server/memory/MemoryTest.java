@@ -4,7 +4,6 @@ package dev.muster.server.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.core.Limits;
-import dev.muster.core.NamespaceShares;
 import dev.muster.core.Quota;
 import dev.muster.core.RegistryState;
 import dev.muster.core.access.AccessControl;
@@ -33,8 +32,7 @@ final class MemoryTest {
     private static final long MIB = 1 << 20;
     private static final Heap HEAP = new Heap(16 * MIB, 0);
 
-    private RegistryState state = cluster(Limits.FEATURE_LEVEL);
-    private Quota enforced = Quota.NONE;
+    private RegistryState state = cluster();
     private int proposals;
     private long nanos;
     private DefaultQuota defaultQuota = startNode();
@@ -69,21 +67,6 @@ final class MemoryTest {
                 .build());
         lead(8 * MIB, 8 * MIB);
         assertThat(proposals).isOne();
-    }
-
-    @Test
-    void belowLevelFiveOnlyTheLeaderEnforcesAQuotaThatCoversTheUse() {
-        state = cluster(4);
-        defaultQuota.run(state, false, HEAP, List.of(4 * MIB));
-        assertThat(enforced).isEqualTo(Quota.NONE);
-
-        register("web", 400);
-        lead(4 * MIB);
-        long covered = state.usedBytes();
-        register("more", 10);
-        lead(4 * MIB);
-        assertThat(enforced.bytes()).isEqualTo(covered).isGreaterThan(MIB);
-        assertThat(proposals).isZero();
     }
 
     @Test
@@ -177,21 +160,6 @@ final class MemoryTest {
     }
 
     @Test
-    void belowLevelFiveANewLeaderCoversTheUseThatItSawAsAFollower() {
-        state = cluster(4);
-        register("web", 400);
-        long peak = state.usedBytes();
-        defaultQuota.run(state, false, HEAP, List.of(4 * MIB));
-
-        deregister("web", 200);
-        leadForHours(24);
-        assertThat(enforced.bytes()).isEqualTo(peak);
-
-        leadForHours(1);
-        assertThat(enforced.bytes()).isEqualTo(MIB);
-    }
-
-    @Test
     void leaderWarnsFromSeventyPercentAndNamesTheLargestServices() {
         register("web", 100);
         register("db", 50);
@@ -219,7 +187,7 @@ final class MemoryTest {
     @Test
     void leaderWarnsOfANamespaceThatNearsItsQuota() {
         state = apply(
-                cluster(NamespaceShares.FEATURE_LEVEL),
+                cluster(),
                 Command.newBuilder()
                         .setSetNamespaceQuota(SetNamespaceQuotaRequest.newBuilder()
                                 .setNamespace("default")
@@ -242,9 +210,7 @@ final class MemoryTest {
     }
 
     @Test
-    void kindsAddUpToTheUseAtEachLevel() {
-        for (int level = 4; level <= Limits.FEATURE_LEVEL; level++) {
-            state = cluster(level);
+    void kindsAddUpToTheUse() {
             register("web", 3);
             state = apply(
                     state,
@@ -257,14 +223,13 @@ final class MemoryTest {
                             .mapToLong(KindUse::getBytes)
                             .sum())
                     .isEqualTo(state.usedBytes());
-        }
     }
 
     @Test
     void eachNodeWarnsOfItsOwnHeap() {
         register("web", 200);
-        Memory full = new Memory(new Heap(10 * MIB, 7 * MIB), 10 * MIB, Quota.NONE);
-        Memory small = new Memory(new Heap(MIB, 0), MIB, Quota.NONE);
+        Memory full = new Memory(new Heap(10 * MIB, 7 * MIB), 10 * MIB);
+        Memory small = new Memory(new Heap(MIB, 0), MIB);
 
         assertThat(MemoryWarnings.of(state, full, false))
                 .singleElement()
@@ -277,7 +242,7 @@ final class MemoryTest {
     }
 
     private DefaultQuota startNode() {
-        return new DefaultQuota(this::propose, quota -> enforced = quota, () -> nanos);
+        return new DefaultQuota(this::propose, () -> nanos);
     }
 
     /** Registers 400 instances, and gives a member a heap whose default is too small for them. Returns the quota. */
@@ -333,9 +298,9 @@ final class MemoryTest {
         }
     }
 
-    private static RegistryState cluster(int level) {
+    private static RegistryState cluster() {
         Genesis.Builder genesis =
-                Genesis.newBuilder().setClusterId("a").setFeatureLevel(level).setSettings(Limits.defaultSettings());
+                Genesis.newBuilder().setClusterId("a").setFeatureLevel(Limits.FEATURE_LEVEL).setSettings(Limits.defaultSettings());
         return apply(
                 RegistryState.empty(),
                 Command.newBuilder()

@@ -8,10 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.muster.server.Hang;
 import dev.muster.server.raft.gossip.MemberGossip;
 import dev.muster.server.raft.transport.PeerConnector;
-import dev.muster.server.raft.transport.PeerLink;
-import dev.muster.server.raft.transport.PeerLinkFactory;
 import dev.muster.server.raft.transport.PeerSecurity;
-import dev.muster.server.raft.transport.PingRequestType;
 import dev.muster.server.replica.Peer;
 import java.nio.file.Path;
 import java.util.List;
@@ -54,16 +51,6 @@ final class AbstentionTest {
             get(leader.askToAbstain(follower, term));
             assertThat(requestVote()).hasMessageContaining("leaves the election to the others");
         }
-    }
-
-    /** Release 0.7.0 sends such requests. */
-    @Test
-    void requestWithoutATermIsFollowed() throws Exception {
-        try (PeerLink leader = new PeerLink(
-                PeerLinkFactory.parseAddress(follower.raftAddress()), connector, Hang.MILLIS, Hang.MILLIS)) {
-            assertThat(leader.ping(PingRequestType.ABSTAIN, new byte[0])).isPresent();
-        }
-        assertThat(requestVote()).hasMessageContaining("leaves the election to the others");
     }
 
     /** Lets the follower request the vote of an unknown node, and returns why that fails. */

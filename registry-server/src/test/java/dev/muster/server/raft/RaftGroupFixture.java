@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft;
 
+import dev.muster.v1.StatusResponse;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 import static org.awaitility.Awaitility.await;
@@ -153,12 +154,14 @@ public final class RaftGroupFixture implements AutoCloseable {
                 .setFeatureLevel(Limits.FEATURE_LEVEL)
                 .setSettings(Limits.defaultSettings())
                 .build();
-        return RaftReplica.start(
+        RaftReplica replica = RaftReplica.start(
                 folder,
                 new RaftGroupConfig(CLUSTER, self, self.raftAddress(), members, configured, genesis),
                 options,
                 new NodeMetrics("test").raft(),
                 (cause, message, why) -> fatals.add(cause + " " + message));
+        replica.answerPingsWith(() -> StatusResponse.newBuilder().setReady(true).build());
+        return replica;
     }
 
     /** Replaces the member with the same node name by the new peer. */

@@ -75,18 +75,6 @@ final class RatisLeaderTest {
         assertThat(raftOf(next).leadingTerm()).isEmpty();
     }
 
-    /** Releases up to 0.6.0 name no fault, and those before 0.5.0 tell no health. */
-    @Test
-    void membersOfEarlierReleasesAreFitUnlessTheyAreDegraded() throws Exception {
-        start(NO_TIMEOUTS);
-
-        next.answerPingsWith(() -> READY.toBuilder().setGrey("the disk hangs").build());
-
-        awaitView(
-                leader, next, Contact.READY, new Fitness(List.of(StepDownReason.FAILED_SELF_CHECK.label()), List.of()));
-        awaitView(leader, last, Contact.READY, Fitness.FIT);
-    }
-
     @Test
     void answerFromAnEarlierTermShowsNoReadiness() throws Exception {
         start(NO_TIMEOUTS);

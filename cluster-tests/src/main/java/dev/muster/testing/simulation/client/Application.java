@@ -91,14 +91,13 @@ public final class Application {
         List<String> rotated = new ArrayList<>(endpoints);
         Collections.rotate(rotated, random.nextInt(rotated.size()));
         Duration timeout = REQUEST_TIMEOUTS.get(random.nextInt(REQUEST_TIMEOUTS.size()));
-        boolean oldLocks = random.nextInt(4) == 0;
         // Behind a load balancer, most clients reach no other address.
         boolean discovery = random.nextInt(4) < (endpoints.size() == 1 ? 1 : 3);
         ClientProcess started =
-                new ClientProcess(stage, name, options(name + "-" + ++starts, rotated, timeout, discovery), oldLocks);
+                new ClientProcess(stage, name, options(name + "-" + ++starts, rotated, timeout, discovery));
         started.setDisturbed(disturbances > 0);
         started.trace("starts with " + rotated + ", a request timeout of " + timeout.toMillis() + " ms"
-                + (started.options.discovery() ? "" : ", no discovery") + (oldLocks ? ", locks of 0.3.0" : ""));
+                + (started.options.discovery() ? "" : ", no discovery"));
         startActivities(started);
         return started;
     }

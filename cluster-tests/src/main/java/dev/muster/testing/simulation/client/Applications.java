@@ -40,7 +40,7 @@ public final class Applications {
     /** Starts so many applications, and an operator. All of them know these endpoints. */
     public void start(int count, List<String> endpoints) {
         new Operator(new ClientProcess(
-                        stage, OPERATOR, Application.options(OPERATOR, endpoints, Judge.PATIENT_TIMEOUT, true), false))
+                        stage, OPERATOR, Application.options(OPERATOR, endpoints, Judge.PATIENT_TIMEOUT, true)))
                 .start();
         for (int i = 1; i <= count; i++) {
             applications.add(new Application(stage, "app" + i, "app" + (i % count + 1), List.copyOf(endpoints)));

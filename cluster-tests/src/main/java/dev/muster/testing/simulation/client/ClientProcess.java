@@ -11,7 +11,6 @@ import dev.muster.testing.check.Violation.Guarantee;
 import dev.muster.testing.history.Periods;
 import dev.muster.testing.history.Sighting;
 import dev.muster.testing.history.Span;
-import dev.muster.testing.oldlocks.WithoutLockService;
 import dev.muster.testing.simulation.kernel.Host;
 import io.grpc.CallOptions;
 import io.grpc.ClientInterceptor;
@@ -54,19 +53,13 @@ final class ClientProcess {
 
     private long resumed = Long.MIN_VALUE;
 
-    /**
-     * Starts a process on a machine. The name of the client has to be unique in the run.
-     *
-     * @param oldLocks whether the process holds locks as release 0.3.0 does
-     */
-    ClientProcess(Stage stage, String machine, ClientOptions options, boolean oldLocks) {
+    /** Starts a process on a machine. The name of the client has to be unique in the run. */
+    ClientProcess(Stage stage, String machine, ClientOptions options) {
         this.stage = stage;
         this.options = options;
         this.host = stage.scheduler.newHost(machine);
         this.loop = new SimulatedLoop(host);
-        ClientInterceptor locks = oldLocks
-                ? new WithoutLockService()
-                : new QueueRecorder(options.clientName(), stage.scheduler::nanoTime, stage.observations.queueCalls);
+        ClientInterceptor locks = new QueueRecorder(options.clientName(), stage.scheduler::nanoTime, stage.observations.queueCalls);
         this.client = new GrpcClient(
                 options,
                 loop,

@@ -4,7 +4,7 @@ package dev.muster.testing.simulation.client;
 import dev.muster.client.LockRequest;
 import dev.muster.client.MusterException.Reason;
 import dev.muster.client.MusterLock;
-import dev.muster.client.internal.lock.hold.HeldLock;
+import dev.muster.client.internal.lock.HeldLock;
 import dev.muster.testing.check.Patience;
 import dev.muster.testing.check.Violation.Guarantee;
 import dev.muster.testing.history.LockCall.Purpose;

@@ -76,13 +76,9 @@ final class Operator {
     }
 
     private void takeAway(LockState lock) {
-        if (lock.state().featureLevel() >= LockInstanceNames.FEATURE_LEVEL && process.chance(70)) {
+        if (process.chance(70)) {
             revoke(lock, process.chance(25));
             return;
-        }
-        // With its incarnation, this is how a holder that has registered the instance releases the lock.
-        if (lock.hold() == null) {
-            truth.removing(lock);
         }
         InstanceKey key = InstanceKey.of(LockInstanceNames.NAMESPACE, lock.name(), LockInstanceNames.HOLDER);
         deregister(key, lock.incarnation(), Occurrence.LOCK_TAKEN_AWAY);

@@ -7,7 +7,6 @@ import dev.muster.client.InstanceUpdate;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterException;
 import dev.muster.client.ServiceInstance;
-import dev.muster.reserved.AutomaticKey;
 import dev.muster.testing.history.History;
 import dev.muster.testing.history.Operation.Kind;
 import dev.muster.testing.history.Operation.Outcome;
@@ -112,10 +111,7 @@ final class Writer {
         boolean inSession = kind != Kind.PUT && process.chance(70);
         String text = kind + " " + target.name() + " " + value;
         long invoked = process.now();
-        // A direct write without a key has to stay at a silent node.
-        boolean hasKey =
-                truth.epochCount() > 0 && truth.state(target.epoch()).featureLevel() >= AutomaticKey.FEATURE_LEVEL;
-        Runnable ended = inSession || hasKey ? process.stage.observations.beginWrite(process.name()) : () -> {};
+        Runnable ended = process.stage.observations.beginWrite(process.name());
         process.when(
                 inSession ? process.client.writeAsync(change) : process.client.writeDirectAsync(change),
                 (result, failure) -> {

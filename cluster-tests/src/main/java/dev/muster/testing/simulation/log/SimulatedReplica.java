@@ -408,10 +408,12 @@ public final class SimulatedReplica implements Replica {
     }
 
     private void startTerm() {
-        long term = raft.term();
-        Command first = TermStart.command(node(), log.genesis(), state(), 0, 0);
+        submitAtStart(raft.term(), TermStart.command(node(), log.genesis(), state(), 0, 0));
+    }
+
+    private void submitAtStart(long term, Command command) {
         var _ = proposals
-                .submit(List.of(first))
+                .submit(List.of(command))
                 .get(0)
                 .thenAccept(result -> host.execute(() -> onTermStarted(term, result)));
     }
@@ -421,8 +423,10 @@ public final class SimulatedReplica implements Replica {
             throw new AssertionError("the first command of term " + term + " failed: " + result.parsed());
         }
         if (raft.isLeader() && raft.term() == term) {
+            TermStart.next(node(), log.genesis(), state()).ifPresentOrElse(next -> submitAtStart(term, next), () -> {
             scheduler.trace(node(), "leads term " + term);
             publish(new Leadership(true, term, node(), addressOf(node())));
+            });
         }
     }
 

@@ -17,14 +17,13 @@ final class Scenario {
     private static final int LEAST_APPLICATIONS = 3;
     private static final String DEAD_ENDPOINT = "gone:7700";
 
-    /** The oldest level with locks. A cluster has it until its upgrade is finished. Its restores promise less, so it gets none. */
+    /** Some clusters begin at this level, which their first leader raises. */
     private static final int OLD_LEVEL = 3;
 
     private static final Duration SHORTEST_BREAK = Duration.ofSeconds(2);
     private static final Duration LONGEST_BREAK = Duration.ofSeconds(10);
 
     private final Scheduler scheduler;
-    private final boolean oldLevel;
     private final boolean twoSites;
     private final World world;
     private final NodeFaults nodeFaults;
@@ -32,8 +31,8 @@ final class Scenario {
 
     Scenario(Scheduler scheduler) {
         this.scheduler = scheduler;
-        this.oldLevel = scheduler.random().nextInt(10) == 0;
-        this.twoSites = !oldLevel && scheduler.random().nextInt(3) == 0;
+        boolean oldLevel = scheduler.random().nextInt(10) == 0;
+        this.twoSites = scheduler.random().nextInt(3) == 0;
         this.world = new World(scheduler, oldLevel ? OLD_LEVEL : Limits.FEATURE_LEVEL);
         this.nodeFaults = new NodeFaults(world);
         this.disasters = new Disasters(world);
@@ -61,7 +60,7 @@ final class Scenario {
     }
 
     private List<Runnable> nextKindOfFaults() {
-        if (!oldLevel && world.chance(twoSites ? 30 : 8)) {
+        if (world.chance(twoSites ? 30 : 8)) {
             return disasters.all(twoSites);
         }
         return world.chance(80) ? nodeFaults.ofMinority() : nodeFaults.ofMajority();

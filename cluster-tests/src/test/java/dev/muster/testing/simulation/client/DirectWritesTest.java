@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.testing.simulation.client;
 
+import dev.muster.core.Limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.client.Change;
@@ -11,14 +12,11 @@ import dev.muster.client.MusterException.Reason;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.WriteResult;
 import dev.muster.client.internal.GrpcClient;
-import dev.muster.reserved.AutomaticKey;
 import dev.muster.testing.simulation.kernel.Host;
 import dev.muster.testing.simulation.kernel.Scheduler;
 import dev.muster.testing.simulation.network.SimulatedNetwork;
 import dev.muster.testing.simulation.node.SimulatedCluster;
 import dev.muster.testing.simulation.node.SimulatedCluster.Member;
-import dev.muster.v1.ClusterGrpc;
-import dev.muster.v1.RaiseFeatureLevelRequest;
 import dev.muster.v1.RegistryGrpc;
 import java.time.Duration;
 import java.util.List;
@@ -48,7 +46,7 @@ final class DirectWritesTest {
 
     @Test
     void retryAtTheNextLeaderGetsTheFirstResult() {
-        SimulatedCluster cluster = found(AutomaticKey.FEATURE_LEVEL);
+        SimulatedCluster cluster = found();
         CompletableFuture<WriteResult> write = createAndLoseResponse();
         long revision = cluster.committedState().revision();
         cluster.leader().orElseThrow().kill();
@@ -59,7 +57,7 @@ final class DirectWritesTest {
 
     @Test
     void writeSurvivesTheSilenceOfEachNode() {
-        SimulatedCluster cluster = found(AutomaticKey.FEATURE_LEVEL);
+        SimulatedCluster cluster = found();
         cluster.nodes().forEach(node -> {
             await(client.writeDirectAsync(CREATE));
             node.host().pause();
@@ -77,7 +75,7 @@ final class DirectWritesTest {
 
     @Test
     void retryGetsTheFirstRejection() {
-        found(AutomaticKey.FEATURE_LEVEL);
+        found();
         await(client.writeDirectAsync(CREATE));
         CompletableFuture<WriteResult> write = createAndLoseResponse();
         await(client.writeDirectAsync(Change.deregister(DATABASE.key())));
@@ -88,7 +86,7 @@ final class DirectWritesTest {
 
     @Test
     void retriesThatReachNoNodeLeaveTheOutcomeUnknown() {
-        SimulatedCluster cluster = found(AutomaticKey.FEATURE_LEVEL);
+        SimulatedCluster cluster = found();
         CompletableFuture<WriteResult> write = createAndLoseResponse();
         cluster.kill();
         loss.resetConnection();
@@ -99,7 +97,7 @@ final class DirectWritesTest {
     @Test
     @Tag("integration")
     void retryAfter20000WritesHasAnUnknownOutcomeAndIsNotExecuted() {
-        SimulatedCluster cluster = found(AutomaticKey.FEATURE_LEVEL);
+        SimulatedCluster cluster = found();
         CompletableFuture<WriteResult> write = createAndLoseResponse();
         GrpcClient other = connect("other", new LostResponse());
         for (int round = 0; round < 200; round++) {
@@ -118,7 +116,7 @@ final class DirectWritesTest {
 
     @Test
     void restoredClusterExecutesNoRetryButANewWrite() {
-        SimulatedCluster cluster = found(AutomaticKey.FEATURE_LEVEL);
+        SimulatedCluster cluster = found();
         var backup = cluster.backup();
         CompletableFuture<WriteResult> write = createAndLoseResponse();
         cluster.kill();
@@ -131,7 +129,7 @@ final class DirectWritesTest {
 
     @Test
     void keyThatIsTooOldAtTheFirstAttemptIsReplaced() {
-        SimulatedCluster cluster = found(AutomaticKey.FEATURE_LEVEL);
+        SimulatedCluster cluster = found();
         var backup = cluster.backup();
         await(client.writeDirectAsync(CREATE));
         cluster.kill();
@@ -145,26 +143,8 @@ final class DirectWritesTest {
     }
 
     @Test
-    void retriesBeginWhenTheUpgradeIsFinished() {
-        SimulatedCluster cluster = found(AutomaticKey.FEATURE_LEVEL - 1);
-        CompletableFuture<WriteResult> before = createAndLoseResponse();
-        loss.resetConnection();
-        assertFails(before, Reason.UNKNOWN_OUTCOME, Fate.UNKNOWN);
-        assertThat(loss.methods).containsOnlyOnce("Register");
-        assertThat(cluster.committedState().results().size()).isZero();
-
-        await(new ClientProcess(new Stage(scheduler, network), "operator", options("operator"), false)
-                .call(ClusterGrpc.getRaiseFeatureLevelMethod(), RaiseFeatureLevelRequest.getDefaultInstance()));
-        writeSteadily();
-        await(client.writeDirectAsync(Change.deregister(DATABASE.key())));
-        CompletableFuture<WriteResult> after = createAndLoseResponse();
-        loss.resetConnection();
-        assertThat(await(after).incarnation()).isPositive();
-    }
-
-    @Test
     void steadyWritesNeedNoFurtherCall() {
-        found(AutomaticKey.FEATURE_LEVEL);
+        found();
         await(client.writeDirectAsync(CREATE));
         loss.methods.clear();
         writeSteadily();
@@ -197,8 +177,8 @@ final class DirectWritesTest {
         return call.join();
     }
 
-    private SimulatedCluster found(int featureLevel) {
-        return ready(SimulatedCluster.found(scheduler, network, MEMBERS, featureLevel));
+    private SimulatedCluster found() {
+        return ready(SimulatedCluster.found(scheduler, network, MEMBERS, Limits.FEATURE_LEVEL));
     }
 
     private SimulatedCluster ready(SimulatedCluster cluster) {

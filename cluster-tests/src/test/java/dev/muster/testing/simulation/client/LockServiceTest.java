@@ -4,19 +4,15 @@ package dev.muster.testing.simulation.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.client.LockRequest;
-import dev.muster.client.MusterLock;
-import dev.muster.client.internal.lock.hold.HeldLock;
+import dev.muster.client.internal.lock.HeldLock;
 import dev.muster.core.Limits;
-import dev.muster.core.LockInstanceNames;
 import dev.muster.core.LockState;
 import dev.muster.testing.simulation.kernel.Scheduler;
 import dev.muster.testing.simulation.network.SimulatedNetwork;
 import dev.muster.testing.simulation.node.SimulatedCluster;
 import dev.muster.testing.simulation.node.SimulatedCluster.Member;
 import dev.muster.v1.AcquireLockRequest;
-import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.LocksGrpc;
-import dev.muster.v1.RaiseFeatureLevelRequest;
 import dev.muster.v1.ReleaseLockRequest;
 import java.time.Duration;
 import java.util.List;
@@ -38,22 +34,9 @@ final class LockServiceTest {
     private final Stage stage = new Stage(scheduler, new SimulatedNetwork(scheduler));
 
     @Test
-    void contenderOfTheEarlierKindGetsItsTurnBesideABusyQueue() {
-        found(Limits.FEATURE_LEVEL);
-        Stream.of("a", "b", "c").forEach(name -> compete(process(name, false)));
-        ClientProcess earlier = process("earlier", true);
-        scheduler.runFor(SECOND);
-
-        for (int turn = 0; turn < 2; turn++) {
-            HeldLock lock = (HeldLock) within(Duration.ofSeconds(4), earlier.client.lockAsync(JOBS));
-            within(SECOND, lock.closeAsync());
-        }
-    }
-
-    @Test
     void keptLockOfAKilledProcessEndsInTimeAcrossChangesOfTheLeader() {
-        SimulatedCluster cluster = found(Limits.FEATURE_LEVEL);
-        ClientProcess holder = process("holder", false);
+        SimulatedCluster cluster = found();
+        ClientProcess holder = process("holder");
         HeldLock lock = (HeldLock) within(SECOND, holder.client.lockAsync(JOBS));
         within(SECOND, lock.keepForAsync(Duration.ofSeconds(20)));
         holder.kill();
@@ -71,8 +54,8 @@ final class LockServiceTest {
 
     @Test
     void requestThatArrivesAfterTheReleaseOfItsContenderAcquiresNothing() {
-        SimulatedCluster cluster = found(Limits.FEATURE_LEVEL);
-        ClientProcess process = process("a", false);
+        SimulatedCluster cluster = found();
+        ClientProcess process = process("a");
         String contender = "0123456789abcdef";
         within(
                 SECOND,
@@ -95,42 +78,16 @@ final class LockServiceTest {
         assertThat(delayed).failsWithin(Duration.ZERO).withThrowableThat().withMessageContaining("was released");
     }
 
-    @Test
-    void waiterMovesToTheQueueAfterAnUpgrade() {
-        SimulatedCluster cluster = found(LockInstanceNames.FEATURE_LEVEL - 1);
-        ClientProcess process = process("a", false);
-        HeldLock first = (HeldLock) within(SECOND, process.client.lockAsync(JOBS));
-        CompletableFuture<MusterLock> next = process.client.lockAsync(JOBS);
-        within(
-                SECOND,
-                process.call(ClusterGrpc.getRaiseFeatureLevelMethod(), RaiseFeatureLevelRequest.getDefaultInstance()));
-        scheduler.runFor(Duration.ofSeconds(61));
-        assertThat(first.isHeld()).isTrue();
-
-        within(SECOND, first.closeAsync());
-
-        assertThat(within(SECOND, next).token()).isGreaterThan(first.token());
-        assertThat(jobs(cluster).holder().contender()).isNotEmpty();
-    }
-
-    private SimulatedCluster found(int featureLevel) {
-        SimulatedCluster cluster = SimulatedCluster.found(scheduler, stage.network, MEMBERS, featureLevel);
+    private SimulatedCluster found() {
+        SimulatedCluster cluster = SimulatedCluster.found(scheduler, stage.network, MEMBERS, Limits.FEATURE_LEVEL);
         assertThat(scheduler.runUntil(cluster::isReady, Duration.ofSeconds(10))).isTrue();
         return cluster;
     }
 
-    private ClientProcess process(String name, boolean oldLocks) {
+    private ClientProcess process(String name) {
         List<String> endpoints = MEMBERS.stream().map(Member::address).toList();
         return new ClientProcess(
-                stage, name, Application.options(name, endpoints, Judge.PATIENT_TIMEOUT, false), oldLocks);
-    }
-
-    private static void compete(ClientProcess process) {
-        process.when(
-                process.client.lockAsync(JOBS),
-                (lock, failure) -> process.after(
-                        Duration.ofMillis(200),
-                        () -> process.when(((HeldLock) lock).closeAsync(), (nothing, never) -> compete(process))));
+                stage, name, Application.options(name, endpoints, Judge.PATIENT_TIMEOUT, false));
     }
 
     private static LockState jobs(SimulatedCluster cluster) {

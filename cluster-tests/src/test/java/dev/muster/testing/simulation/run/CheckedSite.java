@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.testing.simulation.run;
 
+import dev.muster.core.Limits;
 import static java.time.Duration.ofMinutes;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -65,14 +66,14 @@ final class CheckedSite implements AutoCloseable {
     /** How many probes each checker has begun. */
     final Multiset<String> probes = HashMultiset.create();
 
-    CheckedSite(long seed, int featureLevel) {
-        this(new Scheduler(seed), featureLevel);
+    CheckedSite(long seed) {
+        this(new Scheduler(seed));
     }
 
-    CheckedSite(Scheduler scheduler, int featureLevel) {
+    CheckedSite(Scheduler scheduler) {
         this.scheduler = scheduler;
         LogCapture.begin(scheduler);
-        world = new World(scheduler, featureLevel);
+        world = new World(scheduler, Limits.FEATURE_LEVEL);
         world.awaitReady();
         var _ = world.network.isolate("gone:7700");
         operator = connect(scheduler.newHost("operator"));

@@ -16,7 +16,6 @@ import dev.muster.client.ServiceInstance;
 import dev.muster.config.check.CheckProblem;
 import dev.muster.config.check.CheckerNames;
 import dev.muster.config.system.SystemNames;
-import dev.muster.core.Limits;
 import dev.muster.support.Seeds;
 import dev.muster.testing.simulation.kernel.Host;
 import java.util.HashMap;
@@ -48,7 +47,7 @@ final class CheckerDecisionsTest {
     }
 
     private void start(int targets, String settings, String... names) {
-        site = new CheckedSite(Seeds.of("simulation.seed"), Limits.FEATURE_LEVEL);
+        site = new CheckedSite(Seeds.of("simulation.seed"));
         IntStream.rangeClosed(1, targets).forEach(target -> site.write(Change.register(instance(target, settings))));
         Stream.of(names).forEach(name -> checkers.put(name, site.startChecker(name)));
         pass(20);

@@ -9,7 +9,6 @@ import dev.muster.client.Change;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.InstanceUpdate;
 import dev.muster.config.check.CheckProblem;
-import dev.muster.core.Limits;
 import dev.muster.core.RegistryState;
 import dev.muster.server.replica.ReplicaListener;
 import dev.muster.support.Scale;
@@ -32,8 +31,7 @@ final class CheckerSeedsTest {
     @Timeout(value = 12, unit = TimeUnit.HOURS)
     void manySeedsPass() {
         Simulations.of(scheduler -> {
-                    int featureLevel = scheduler.seed() % 10 == 0 ? 3 : Limits.FEATURE_LEVEL;
-                    new Course(new CheckedSite(scheduler, featureLevel)).run();
+                    new Course(new CheckedSite(scheduler)).run();
                 })
                 .run(Scale.of(30, 200));
     }

@@ -14,7 +14,6 @@ import dev.muster.client.InstanceKey;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.InstanceUpdate;
 import dev.muster.config.check.CheckProblem;
-import dev.muster.core.Limits;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.support.Seeds;
 import dev.muster.testing.simulation.network.SimulatedNetwork;
@@ -33,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A case for each rule of crash detection. The leases are so long that none of them ends. */
 final class CrashDecisionsTest {
     @AutoClose
-    private final CheckedSite site = new CheckedSite(Seeds.of("simulation.seed"), Limits.FEATURE_LEVEL);
+    private final CheckedSite site = new CheckedSite(Seeds.of("simulation.seed"));
 
     private final SimulatedNetwork network = site.world.network;
     private final CrashingService service = new CrashingService(site, ofMinutes(5));

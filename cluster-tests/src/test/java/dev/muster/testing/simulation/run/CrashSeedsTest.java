@@ -15,7 +15,6 @@ import dev.muster.client.InstanceUpdate;
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.check.Check;
 import dev.muster.config.check.CheckProblem;
-import dev.muster.core.Limits;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
@@ -84,7 +83,7 @@ final class CrashSeedsTest {
         private boolean disturbs;
 
         Course(Scheduler scheduler) {
-            this.site = new CheckedSite(scheduler, Limits.FEATURE_LEVEL);
+            this.site = new CheckedSite(scheduler);
             this.world = site.world;
             this.service = new CrashingService(site, ofSeconds(10));
             this.tools = scheduler.newHost("tools");

@@ -15,7 +15,6 @@ import dev.muster.client.InstanceUpdate;
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.check.Check;
 import dev.muster.config.check.CheckProblem;
-import dev.muster.core.Limits;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.maintenance.Scope;
@@ -99,7 +98,7 @@ final class MaintenanceSeedsTest {
         private boolean hasMajority = true;
 
         Course(Scheduler scheduler) {
-            this.site = new CheckedSite(scheduler, Limits.FEATURE_LEVEL);
+            this.site = new CheckedSite(scheduler);
             this.world = site.world;
             this.tools = site.scheduler.newHost("tools");
         }

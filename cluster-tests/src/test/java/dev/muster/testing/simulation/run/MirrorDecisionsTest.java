@@ -47,7 +47,7 @@ final class MirrorDecisionsTest {
     private static final Map<String, String> NOTE = Map.of("note", "slow");
     private static final int STALE_SECONDS = (int) STALE.toSeconds();
 
-    private final MirroredWorlds worlds = new MirroredWorlds(1, Limits.FEATURE_LEVEL);
+    private final MirroredWorlds worlds = new MirroredWorlds(1);
     private final Place home = worlds.places.get(0);
     private final Place east = worlds.places.get(1);
     private final Place west = worlds.places.get(2);

@@ -12,7 +12,6 @@ import dev.muster.client.InstanceStatus;
 import dev.muster.client.InstanceUpdate;
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.site.SiteState;
-import dev.muster.core.Limits;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.support.Scale;
 import dev.muster.testing.simulation.kernel.Host;
@@ -37,8 +36,7 @@ final class MirrorSeedsTest {
     @Timeout(value = 12, unit = TimeUnit.HOURS)
     void manySeedsPass() {
         Simulations.of(scheduler -> {
-                    int featureLevel = scheduler.seed() % 5 == 0 ? 3 : Limits.FEATURE_LEVEL;
-                    new Course(new MirroredWorlds(scheduler, featureLevel)).run();
+                    new Course(new MirroredWorlds(scheduler)).run();
                 })
                 .run(Scale.of(5, 20));
     }

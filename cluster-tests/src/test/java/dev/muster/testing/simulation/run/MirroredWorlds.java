@@ -12,7 +12,7 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceSummary;
-import dev.muster.client.internal.lock.hold.HeldLock;
+import dev.muster.client.internal.lock.HeldLock;
 import dev.muster.config.check.ServicePatterns;
 import dev.muster.config.site.SiteReport;
 import dev.muster.core.Limits;
@@ -53,17 +53,17 @@ final class MirroredWorlds implements AutoCloseable {
     final SimulatedNetwork network;
     final List<Place> places;
 
-    MirroredWorlds(long seed, int featureLevel) {
-        this(new Scheduler(seed), featureLevel);
+    MirroredWorlds(long seed) {
+        this(new Scheduler(seed));
     }
 
-    MirroredWorlds(Scheduler scheduler, int featureLevel) {
+    MirroredWorlds(Scheduler scheduler) {
         this.scheduler = scheduler;
         LogCapture.begin(scheduler);
         network = new SimulatedNetwork(scheduler);
         var _ = network.isolate("gone:7700");
         places = Stream.of("home", "east", "west")
-                .map(name -> new Place(name, featureLevel))
+                .map(name -> new Place(name))
                 .toList();
     }
 
@@ -119,9 +119,9 @@ final class MirroredWorlds implements AutoCloseable {
 
         private int processes;
 
-        private Place(String name, int featureLevel) {
+        private Place(String name) {
             this.name = name;
-            this.world = new World(scheduler, network, World.site(name), featureLevel, Limits.defaultSettings());
+            this.world = new World(scheduler, network, World.site(name), Limits.FEATURE_LEVEL, Limits.defaultSettings());
             this.disasters = new Disasters(world);
             world.awaitReady();
             this.operator =

@@ -13,7 +13,6 @@ import dev.muster.client.InstanceUpdate;
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.check.ServicePatterns;
 import dev.muster.config.site.SiteState;
-import dev.muster.core.Limits;
 import dev.muster.core.name.ServiceName;
 import dev.muster.sync.kubernetes.Slice;
 import dev.muster.sync.sites.KubernetesSettings;
@@ -44,7 +43,7 @@ final class PodMirrorTest {
     private static final String LONGEST = "n".repeat(63);
     private static final Duration STALE = MirroredWorlds.STALE.multipliedBy(2);
 
-    private final MirroredWorlds worlds = new MirroredWorlds(1, Limits.FEATURE_LEVEL);
+    private final MirroredWorlds worlds = new MirroredWorlds(1);
     private final MirroredWorlds.Place home = worlds.places.get(0);
     private final SimulatedKubernetes pods = cluster("pods");
     private final SimulatedKubernetes more = cluster("more");

@@ -88,7 +88,7 @@ final class RoutingTimesTest {
         });
     }
 
-    /** Clients of earlier releases send no probes to find the successor. */
+    /** Some clients send no probes to find the successor. */
     @Test
     void followersEndStreamsWhenTheyKnowTheSuccessor() {
         forSeeds(false, fleet -> {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.bridge.eureka;
 
+import dev.muster.reserved.FeatureLevels;
 import dev.muster.core.Limits;
 import dev.muster.core.Rejection;
 import dev.muster.core.validation.Validation;
@@ -14,7 +15,7 @@ final class EurekaNames {
     /**
      * The validation rules of a fixed feature level, not of the active one: an instance has to keep its id when the feature level rises.
      */
-    private static final Validation RULES = Validation.forFeatureLevel(2);
+    private static final Validation RULES = Validation.forFeatureLevel(FeatureLevels.FLOOR);
 
     private static final int MAX_READABLE_CHARS = Limits.MAX_NAME_CHARS / 2;
 

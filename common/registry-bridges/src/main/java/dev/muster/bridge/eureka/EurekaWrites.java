@@ -9,7 +9,6 @@ import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.catalog.Tombstone;
-import dev.muster.core.maintenance.Maintenances;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.v1.DeregisterRequest;
@@ -232,7 +231,6 @@ final class EurekaWrites {
         Tombstone removed = service == null ? null : service.tombstone(name.id());
         InstanceRecord last = removed == null ? null : removed.remembered(name);
         return last != null
-                && state.featureLevel() >= Maintenances.GUARDS_FEATURE_LEVEL
                 && EurekaEntry.of(last.withoutMaintenance())
                         .filter(entry -> entry.override() == EurekaStatus.OUT_OF_SERVICE)
                         .isPresent();

@@ -372,7 +372,7 @@ final class DnsPortTest {
         client.ask("orders.service.muster", RecordType.A);
         Thread thread = Thread.getAllStackTraces().keySet().stream()
                 .filter(each -> each.getName().startsWith("muster-dns"))
-                .reduce((one, other) -> one.getId() > other.getId() ? one : other)
+                .reduce((one, other) -> one.threadId() > other.threadId() ? one : other)
                 .orElseThrow();
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         AtomicLong nanos = new AtomicLong();
@@ -380,7 +380,7 @@ final class DnsPortTest {
                 .during(Duration.ofMillis(400))
                 .atMost(Duration.ofSeconds(10))
                 .until(() -> {
-                    long now = threads.getThreadCpuTime(thread.getId());
+                    long now = threads.getThreadCpuTime(thread.threadId());
                     return nanos.getAndSet(now) == now;
                 });
     }

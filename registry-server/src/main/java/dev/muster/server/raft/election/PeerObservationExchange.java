@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft.election;
 
+import dev.muster.reserved.FeatureLevels;
 import com.google.common.primitives.Longs;
 import dev.muster.internal.v1.PeerView;
 import dev.muster.internal.v1.PortComplaint;
@@ -8,7 +9,6 @@ import dev.muster.internal.v1.RestartNotice;
 import dev.muster.server.raft.gossip.MemberGossip;
 import dev.muster.server.raft.leader.MemberReplies;
 import dev.muster.server.raft.timeout.CongestionDetector;
-import dev.muster.server.raft.timeout.HeartbeatTimes;
 import dev.muster.server.raft.transport.PeerServer;
 import dev.muster.server.raft.transport.PingRequestType;
 import dev.muster.server.replica.Peer;
@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntSupplier;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 
@@ -26,8 +25,7 @@ public record PeerObservationExchange(
         RaftServer.Division division,
         PeerServer port,
         MemberGossip pings,
-        MemberReplies members,
-        IntSupplier featureLevel)
+        MemberReplies members)
         implements SilentLeaderDetector.Peers {
 
     /**
@@ -41,7 +39,7 @@ public record PeerObservationExchange(
             Runnable abstain,
             ReplicaListener listener) {
         port.answerPings(PingRequestType.ABSTAIN, content -> {
-            if (content.length == 0 || concernsCurrentTerm(content)) {
+            if (concernsCurrentTerm(content)) {
                 abstain.run();
             }
             return new byte[0];
@@ -83,17 +81,13 @@ public record PeerObservationExchange(
                 .setBusy(port.isBusy())
                 .setPartialBytes(port.partialBytes())
                 .addAllReached(pings.reached())
+                .setSupportedFeatureLevel(FeatureLevels.NEWEST)
                 .build();
     }
 
     @Override
     public List<Peer> others() {
         return members.others();
-    }
-
-    @Override
-    public boolean sendFrequentHeartbeats() {
-        return featureLevel.getAsInt() >= HeartbeatTimes.FEATURE_LEVEL;
     }
 
     @Override

@@ -58,9 +58,6 @@ public final class SilentLeaderDetector {
         /** All members except this node. */
         List<Peer> others();
 
-        /** Whether each member sends frequent heartbeats when it leads. */
-        boolean sendFrequentHeartbeats();
-
         /** The number of bytes that this node has received of Raft requests that have not arrived completely. */
         long partialBytes();
 
@@ -253,9 +250,7 @@ public final class SilentLeaderDetector {
         }
 
         private long untilOverdue() {
-            long interval = peers.sendFrequentHeartbeats()
-                    ? heartbeats.expected(contact.sinceEntriesNanos())
-                    : heartbeats.idle();
+            long interval = heartbeats.expected(contact.sinceEntriesNanos());
             return interval + roundTrip + 2 * step() - contact.silenceNanos();
         }
 

@@ -178,7 +178,7 @@ public final class MemberGossip implements AutoCloseable {
 
     /**
      * Asks the member for its current {@link PeerView}, which tells, for example, whether it has lost its leader. Empty
-     * if the member does not answer, or runs an older release that does not know the question.
+     * if the member does not answer, or does not know the question.
      */
     public CompletableFuture<Optional<PeerView>> view(Peer member, Duration timeout) {
         return ports.ask(member.raftAddress(), PingRequestType.VIEW, new byte[0], timeout)

@@ -9,6 +9,6 @@ import java.util.Optional;
  * The answer of another node to a ping of its Raft port. Immutable.
  *
  * @param roundTrip how long the ping took, or the new connection if that took longer
- * @param health the part of its status that other members check; empty if the node is starting, or older than 0.5.0
+ * @param health the part of its status that other members check; empty if the node is starting
  */
 public record PingReply(Duration roundTrip, Optional<StatusResponse> health) {}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft.leader;
 
+import java.util.Optional;
 import dev.muster.core.RegistryState;
 import dev.muster.core.apply.CommandResult;
 import dev.muster.internal.v1.Command;
@@ -29,7 +30,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Tracks the leader and starts and ends the terms of this node. When Ratis reports this node as a ready leader,
  * {@link LeaderConfirmations} starts the term and {@link GroupCommit} opens for a single command, TermStarted. When that is
- * applied, {@link #current()} reports {@code leads}, and other commands may enter. When the leadership ends, group
+ * applied, and the further commands of {@link TermStart}, {@link #current()} reports {@code leads}, and other commands may enter.
+ * When the leadership ends, group
  * commit closes, read barriers fail, and writes whose entry is already in the log end with an unknown outcome.
  *
  * <p>Thread-safe. All changes run on the leadership thread of the {@link BackgroundTasks}.
@@ -123,9 +125,13 @@ public final class LeadershipTracker {
         FailoverTimings timings = services.get().failoverTimings();
         Command started = TermStart.command(
                 self.node(), genesis, services.get().state().get(), timings.silenceMillis(), timings.electionMillis());
+        submit(term, started);
+    }
+
+    private void submit(long term, Command command) {
         var unused = services.get()
                 .groupCommit()
-                .submit(started)
+                .submit(command)
                 .thenApply(CommandResult::parsed)
                 .whenComplete((result, failure) ->
                         tasks.runLeadershipChange("the start of a term", () -> onTermStarted(term, result, failure)));
@@ -133,11 +139,15 @@ public final class LeadershipTracker {
 
     private void onTermStarted(long term, @Nullable Result result, @Nullable Throwable failure) {
         boolean stillLeader = info().isLeader() && info().getCurrentTerm() == term;
+        RegistryState state = services.get().state().get();
+        Optional<Command> next = TermStart.next(self.node(), genesis, state);
         if (!stillLeader) {
             LOG.info("term {} ended before its first command was applied", term);
-        } else if (isTermStarted(services.get().state().get(), term)) {
+        } else if (isTermStarted(state, term) && next.isEmpty()) {
             services.get().failoverTimings().reset();
             publish(new Leadership(true, term, self.node(), self.clientAddress()));
+        } else if (isTermStarted(state, term) && result != null && !result.hasError()) {
+            submit(term, next.orElseThrow());
         } else {
             LOG.warn(
                     "the first command of term {} failed and will be tried again: {}",

@@ -5,7 +5,6 @@ import dev.muster.server.leadership.Fitness;
 import dev.muster.server.leadership.LeadershipController;
 import dev.muster.server.leadership.Member;
 import dev.muster.server.leadership.Member.Contact;
-import dev.muster.server.leadership.StepDownReason;
 import dev.muster.server.raft.gossip.MemberGossip;
 import dev.muster.server.raft.replication.CommitProgress;
 import dev.muster.server.raft.timeout.ElectionTimeouts;
@@ -78,22 +77,16 @@ public final class RatisLeader implements LeadershipController.Raft, ReplicaList
         return new Member(peer.node(), contact, fitness, follower.matchIndex());
     }
 
-    /**
-     * Whether the answer is to a ping sent in the current term and reports readiness. Answers of releases before 0.5.0
-     * contain no health and count as ready.
-     */
+    /** Whether the answer is to a ping sent in the current term and reports readiness. */
     private boolean showsReadiness(MemberGossip.Answer answer) {
         Served current = served;
         return current.term() == info.getCurrentTerm()
                 && answer.sent() - current.since() > 0
-                && answer.reply().health().map(StatusResponse::getReady).orElse(true);
+                && answer.reply().health().map(StatusResponse::getReady).orElse(false);
     }
 
-    /** Derives the fitness of a member from its status. Releases up to 0.6.0 report only whether they are degraded. */
-    static Fitness fitness(StatusResponse health) {
-        return health.getLeaderFaultsCount() == 0 && !health.getGrey().isEmpty()
-                ? new Fitness(List.of(StepDownReason.FAILED_SELF_CHECK.label()), List.of())
-                : new Fitness(health.getLeaderFaultsList(), health.getRecentLeaderFaultsList());
+    private static Fitness fitness(StatusResponse health) {
+        return new Fitness(health.getLeaderFaultsList(), health.getRecentLeaderFaultsList());
     }
 
     @Override

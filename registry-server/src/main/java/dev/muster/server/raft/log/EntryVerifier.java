@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * Verifies the entries that a follower receives, and knows which entries were intact when they entered the log.
  *
  * <p>The leader repeats a refused request. If the same damage keeps arriving, the leader has no better copy and does
- * not give up its leadership: it runs a release up to 0.5.0, or no other node can lead. The follower then stores the
+ * not give up its leadership, because no other node can lead. The follower then stores the
  * entry, because the cluster would halt otherwise. Thread-safe.
  */
 public final class EntryVerifier {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft.rpc;
 
+import java.util.function.Predicate;
 import dev.muster.server.raft.election.Candidacy;
 import dev.muster.server.raft.election.ElectionTurns;
 import dev.muster.server.raft.election.VoteTally;
@@ -47,6 +48,7 @@ public final class PeerRpc implements RaftServerRpc {
     private final PeerLinkFactory links;
     private final FailoverTimings failoverTimings;
     private final BooleanSupplier abstains;
+    private final Predicate<RaftPeer> mayAskForVote;
     private final ElectionTurns turns;
     private final VoteTally tally;
     private final ElectionTimeouts timeouts;
@@ -58,6 +60,7 @@ public final class PeerRpc implements RaftServerRpc {
         this.links = parts.links();
         this.failoverTimings = parts.failoverTimings();
         this.abstains = parts.abstains();
+        this.mayAskForVote = parts.mayAskForVote();
         this.turns = parts.turns();
         this.tally = parts.tally();
         this.timeouts = parts.timeouts();
@@ -114,6 +117,9 @@ public final class PeerRpc implements RaftServerRpc {
             }
             turns.beforeSending(request);
             failoverTimings.onVoteRequested();
+            if (!mayAskForVote.test(receiver(request.getServerRequest()))) {
+                throw new IOException("the member does not report support of the feature level that this node needs to lead");
+            }
         }
         var reply = call(FrameKind.REQUEST_VOTE, request.getServerRequest(), request, RequestVoteReplyProto.parser());
         tally.onReply(request, reply);
@@ -140,16 +146,20 @@ public final class PeerRpc implements RaftServerRpc {
 
     private <R extends MessageLite> R call(
             FrameKind kind, RaftRpcRequestProto header, MessageLite request, Parser<R> parser) throws IOException {
+        try (PeerLink link = links.controlLink(receiver(header))) {
+            R reply = callAgainIfDisconnected(link, kind, request, parser);
+            link.release();
+            return reply;
+        }
+    }
+
+    private RaftPeer receiver(RaftRpcRequestProto header) throws IOException {
         RaftPeer peer = peers.get(RaftPeerId.valueOf(header.getReplyId()));
         if (peer == null) {
             throw new IOException(
                     "the address of " + header.getReplyId().toStringUtf8() + " is unknown, because it is not a member");
         }
-        try (PeerLink link = links.controlLink(peer)) {
-            R reply = callAgainIfDisconnected(link, kind, request, parser);
-            link.release();
-            return reply;
-        }
+        return peer;
     }
 
     /**

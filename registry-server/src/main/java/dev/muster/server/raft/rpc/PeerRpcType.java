@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft.rpc;
 
+import org.apache.ratis.protocol.RaftPeer;
+import java.util.function.Predicate;
 import dev.muster.server.raft.election.ElectionTurns;
 import dev.muster.server.raft.election.VoteTally;
 import dev.muster.server.raft.log.DamagedEntryPolicy;
@@ -52,7 +54,8 @@ public final class PeerRpcType implements RpcType {
             EntryVerifier verifier,
             DamagedEntryPolicy damagedCopies,
             CommitProgress commits,
-            BooleanSupplier abstains) {}
+            BooleanSupplier abstains,
+ Predicate<RaftPeer> mayAskForVote) {}
 
     public static Parameters parameters(Components components) {
         Parameters parameters = new Parameters();

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft.snapshot;
 
+import dev.muster.core.RegistryState;
+import dev.muster.reserved.FeatureLevels;
 import dev.muster.core.snapshot.SnapshotCodec;
 import dev.muster.core.snapshot.SnapshotCodec.Position;
 import dev.muster.core.snapshot.SnapshotCodec.Snapshot;
@@ -60,10 +62,15 @@ public final class RestoreBootstrap {
         }
     }
 
+    /** Raises an old state before its new epoch begins, so that the restore protects its locks and numbers as it does today. */
+    private static RegistryState raised(RegistryState state) {
+        return state.featureLevel() < FeatureLevels.FLOOR ? state.toBuilder().featureLevel(FeatureLevels.FLOOR).build() : state;
+    }
+
     private static void write(Snapshot backup, Path draft) throws IOException {
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(draft), 1 << 16)) {
             Position position = new Position(backup.header().getGroupId(), POSITION.getTerm(), POSITION.getIndex());
-            SnapshotCodec.write(backup.state(), position, out);
+            SnapshotCodec.write(raised(backup.state()), position, out);
         }
     }
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft.timeout;
 
-import dev.muster.reserved.FeatureLevels;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -14,12 +13,6 @@ import java.util.concurrent.TimeUnit;
  * @param busy the interval within {@code busyFor} after an entry
  */
 public record HeartbeatTimes(long idle, long busy, long busyFor) {
-    /**
-     * The feature level from which followers expect frequent heartbeats. Below it, the leader may run a release that
-     * knows only the idle interval.
-     */
-    public static final int FEATURE_LEVEL = FeatureLevels.HEARTBEAT_TIMES;
-
     private static final long SHORTEST = TimeUnit.MILLISECONDS.toNanos(50);
 
     public static HeartbeatTimes of(Duration electionTimeout) {

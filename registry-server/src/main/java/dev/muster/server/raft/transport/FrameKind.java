@@ -11,7 +11,7 @@ public enum FrameKind {
     REQUEST_VOTE(2),
     INSTALL_SNAPSHOT(3),
     START_ELECTION(4),
-    /** The answer to a ping whose {@link PingRequestType} the node knows. Releases before 0.5.0 neither ask nor know this kind. */
+    /** The answer to a ping whose {@link PingRequestType} the node knows. */
     HEALTH(5);
 
     private final byte code;

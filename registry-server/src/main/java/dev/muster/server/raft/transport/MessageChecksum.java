@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The CRC32C of the messages of Ratis on one connection. The checksum precedes a message as a protobuf field that Ratis
- * does not use, so releases up to 0.5.0 ignore it. These releases send none. Confined to the reading thread.
+ * does not use. A message without it is accepted, so that a node keeps replicating in a cluster below the floor.
+ * Confined to the reading thread.
  */
 final class MessageChecksum {
     static final int BYTES = Short.BYTES + Integer.BYTES;

@@ -17,7 +17,7 @@ public enum PingRequestType {
     RESTART("restart"),
     /**
      * Asks a follower not to stand in the election that ends a term, so that a fitter one wins. The term is given in
-     * eight bytes; release 0.7.0 sends none.
+     * eight bytes.
      */
     ABSTAIN("abstain"),
 

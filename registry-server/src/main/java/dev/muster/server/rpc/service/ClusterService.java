@@ -253,7 +253,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 .addAllUnreachablePorts(findings.unreachable())
                 .addAllWarnings(findings.warnings())
                 .addAllUrgentWarnings(findings.urgentWarnings())
-                .setQuotaBytes(memory.quotaOf(state).bytes())
+                .setQuotaBytes(state.quota().bytes())
                 .setQuotaUsedBytes(state.usedBytes())
                 .setHeapBytes(memory.heap().maxBytes())
                 .setHeapUsedBytes(memory.heap().usedBytes())

@@ -58,7 +58,7 @@ public final class LockService extends LocksGrpc.LocksImplBase {
     @Override
     public void list(ListLocksRequest request, StreamObserver<ListLocksResponse> observer) {
         UnaryCallCompleter.untilCancelled(observer, () -> {
-            WriteRules.check(replica, rules -> rules.locks().list(request));
+            replica.rules().locks().list(request);
             Visibility visibility =
                     new Visibility(replica.state().access(), Caller.current().identity());
             return locks.list(request, name -> visibility.includes(LockInstanceNames.NAMESPACE, name));
@@ -68,7 +68,7 @@ public final class LockService extends LocksGrpc.LocksImplBase {
     private <R> void serve(
             StreamObserver<R> observer, Consumer<Validation> rule, Function<Stamp, CompletableFuture<R>> call) {
         UnaryCallCompleter.untilCancelled(observer, () -> {
-            WriteRules.check(replica, rule);
+            rule.accept(replica.rules());
             return call.apply(Caller.current().stamp());
         });
     }

@@ -13,7 +13,6 @@ import dev.muster.core.catalog.Tombstone;
 import dev.muster.core.event.EventRecord;
 import dev.muster.core.event.EventRing;
 import dev.muster.core.maintenance.MaintenanceCoverage;
-import dev.muster.core.maintenance.Maintenances;
 import dev.muster.core.maintenance.MinimumServingCheck;
 import dev.muster.core.maintenance.Scope;
 import dev.muster.core.name.InstanceName;
@@ -44,7 +43,7 @@ final class MaintenancePreview {
                 .extent(
                         Scope.of(request.getScope()),
                         request.getAliasesList(),
-                        state.featureLevel() >= Maintenances.GUARDS_FEATURE_LEVEL);
+                        true);
         headroom = new MinimumServingCheck(state.leases(), state.maintenance(), extent, Math.max(1, request.getKeep()));
         names = new EurekaHostAliases(extent.hosts());
         // Tombstones after this revision count as instances that may be restarting. While any maintenance is running,

@@ -14,8 +14,6 @@ import dev.muster.internal.v1.ReportDisconnectRequest;
 import dev.muster.internal.v1.ReportDisconnectResponse;
 import dev.muster.internal.v1.ReportRequest;
 import dev.muster.internal.v1.ReportResponse;
-import dev.muster.internal.v1.ReportWatchedLocksRequest;
-import dev.muster.internal.v1.ReportWatchedLocksResponse;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.v1.Reason;
@@ -72,19 +70,6 @@ public final class PeerService extends PeersGrpc.PeersImplBase {
     @Override
     public void report(ReportRequest request, StreamObserver<ReportResponse> observer) {
         unary.read(observer, () -> peers.report(request).thenApply(nothing -> ReportResponse.getDefaultInstance()));
-    }
-
-    @Override
-    public void reportWatchedLocks(
-            ReportWatchedLocksRequest request, StreamObserver<ReportWatchedLocksResponse> observer) {
-        ServiceDependencies known = backend;
-        unary.read(observer, () -> {
-            if (known == null) {
-                return starting();
-            }
-            known.watchedLocks().accept(request);
-            return CompletableFuture.completedFuture(ReportWatchedLocksResponse.getDefaultInstance());
-        });
     }
 
     @Override

@@ -14,7 +14,6 @@ import dev.muster.server.problem.ClientProblems;
 import dev.muster.server.problem.ProblemList;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.Replica;
-import dev.muster.server.replica.Statuses;
 import dev.muster.server.rpc.access.Caller;
 import dev.muster.v1.ListProblemsRequest;
 import dev.muster.v1.ListProblemsResponse;
@@ -22,7 +21,6 @@ import dev.muster.v1.Permission;
 import dev.muster.v1.Problem;
 import dev.muster.v1.ProblemKind;
 import dev.muster.v1.ProblemsGrpc;
-import dev.muster.v1.Reason;
 import dev.muster.v1.Severity;
 import dev.muster.v1.ShareNoteRequest;
 import dev.muster.v1.ShareNoteResponse;
@@ -177,7 +175,7 @@ public final class ProblemsGrpcService extends ProblemsGrpc.ProblemsImplBase {
         return backend.problemsAt()
                 .apply(member.clientAddress(), headers)
                 .exceptionally(failure -> ListProblemsResponse.newBuilder()
-                        .addProblems(unanswered(member, failure))
+                        .addProblems(unanswered(member))
                         .build());
     }
 
@@ -185,18 +183,16 @@ public final class ProblemsGrpcService extends ProblemsGrpc.ProblemsImplBase {
      * Returns the problem for a member that has not answered this request. One missing answer is at most a warning. If
      * the node stays silent, the health checks report that under the same problem id.
      */
-    private Problem unanswered(Peer member, Throwable failure) {
+    private Problem unanswered(Peer member) {
         String node = member.node();
-        boolean isOlder = Statuses.error(failure).getReason() == Reason.REASON_UNSUPPORTED;
         return ProblemList.problem(
                         NodeProblems.idOf(node),
-                        isOlder ? ProblemKind.PROBLEM_KIND_NODE_WARNING : ProblemKind.PROBLEM_KIND_NODE_UNREACHABLE,
-                        isOlder ? Severity.SEVERITY_NOTE : Severity.SEVERITY_WARNING,
+                        ProblemKind.PROBLEM_KIND_NODE_UNREACHABLE,
+                        Severity.SEVERITY_WARNING,
                         Causes.REGISTRY)
                 .setNode(node)
                 .setSinceMillis(clients.clockMillis().getAsLong())
-                .setText("the problems of node " + node + " are unknown, because it "
-                        + (isOlder ? "is older than 0.8.0" : "does not answer"))
+                .setText("the problems of node " + node + " are unknown, because it does not answer")
                 .setRemedy("see 'muster status'")
                 .build();
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc.service;
 
-import dev.muster.core.NamespaceShares;
 import dev.muster.core.Quota;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
@@ -33,7 +32,7 @@ record QuotaRequestHandler(Replica replica, NodeHealth health) {
     QuotaResponse describe() {
         RegistryState state = replica.state();
         Memory memory = health.memory();
-        Quota quota = memory.quotaOf(state);
+        Quota quota = state.quota();
         QuotaResponse.Builder response = QuotaResponse.newBuilder()
                 .setHeader(state.header(0))
                 .setQuotaBytes(quota.bytes())
@@ -55,7 +54,6 @@ record QuotaRequestHandler(Replica replica, NodeHealth health) {
 
     /** Sets the quota. With 0 bytes, it is again derived from the heaps of the members. */
     CompletableFuture<Result> set(long bytes, Caller caller) {
-        WriteRules.requireLevel(replica, Quota.FEATURE_LEVEL, "a quota that an operator sets");
         Memory memory = health.memory();
         if (memory.smallestHeapBytes() == 0) {
             throw ReplicaException.of(
@@ -82,10 +80,7 @@ record QuotaRequestHandler(Replica replica, NodeHealth health) {
             SetNamespaceQuotaRequest request, Writes writes, StreamObserver<SetNamespaceQuotaResponse> observer) {
         writes.execute(
                 observer,
-                rules -> {
-                    WriteRules.requireLevel(replica, NamespaceShares.FEATURE_LEVEL, "a quota of a namespace");
-                    rules.namespaceQuota(request);
-                },
+                rules -> rules.namespaceQuota(request),
                 Command.newBuilder().setSetNamespaceQuota(request),
                 done -> {
                     RegistryState state = replica.state();

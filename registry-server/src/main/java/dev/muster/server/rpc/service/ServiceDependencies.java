@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc.service;
 
-import dev.muster.internal.v1.ReportWatchedLocksRequest;
 import dev.muster.server.backup.EntryTail;
 import dev.muster.server.fleet.Fleet;
 import dev.muster.server.history.EventHistory;
@@ -28,7 +27,6 @@ import java.util.function.Consumer;
  * @param locks the service for locks
  * @param fleet the service for the overview of services, hosts and losses
  * @param overview computes the answers of the {@code fleet} service
- * @param watchedLocks receives the reports in which other nodes tell the leader which locks their clients watch
  * @param expiringAt asks the node at an address for the expiring credentials of its clients, with these headers
  * @param problemsAt asks the node at an address for its own problems, with these headers
  * @param reports appends a text to the log of the node and to the event log
@@ -42,7 +40,6 @@ public record ServiceDependencies(
         BindableService locks,
         BindableService fleet,
         Fleet overview,
-        Consumer<ReportWatchedLocksRequest> watchedLocks,
         WatchHub watches,
         EventHistory events,
         EntryTail entries,

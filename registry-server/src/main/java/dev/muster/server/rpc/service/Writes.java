@@ -4,7 +4,6 @@ package dev.muster.server.rpc.service;
 import dev.muster.core.hash.Fingerprint;
 import dev.muster.core.validation.Validation;
 import dev.muster.internal.v1.Command;
-import dev.muster.reserved.FeatureLevels;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.rpc.access.Caller;
 import dev.muster.v1.Request;
@@ -57,7 +56,7 @@ public final class Writes {
                 observer,
                 () -> {
                     Caller caller = Caller.current();
-                    WriteRules.check(replica, rule);
+                    rule.accept(replica.rules());
                     if (!caller.requestKey().isEmpty()) {
                         addKey(command, caller.requestKey());
                     }
@@ -67,7 +66,6 @@ public final class Writes {
     }
 
     private void addKey(Command.Builder command, String key) {
-        WriteRules.requireLevel(replica, FeatureLevels.IDEMPOTENCY_KEYS, "a request with a key");
         Validation.requestKey(key);
         command.setDigest(Fingerprint.of(command.build())).setRequestKey(key);
     }

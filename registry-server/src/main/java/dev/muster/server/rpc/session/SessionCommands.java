@@ -6,7 +6,6 @@ import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Stamp;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.rpc.service.ClientWrite;
-import dev.muster.server.rpc.service.WriteRules;
 import dev.muster.server.rpc.session.SessionOpening.Opened;
 import dev.muster.v1.Request;
 
@@ -30,12 +29,10 @@ final class SessionCommands {
 
     Command of(Request request) {
         checkSequence(request.getSequence());
-        ClientWrite write = ClientWrite.of(request);
-        WriteRules.checkLevel(replica, write.rule());
-        return command(write, request.getSequence());
+        return command(ClientWrite.of(request), request.getSequence());
     }
 
-    /** The command for a registration. Only valid while {@link WriteRules#allowAll}. */
+    /** The command for a registration. */
     Command of(EncodedRegistration request) {
         checkSequence(request.sequence());
         return command(ClientWrite.of(request.registration()), request.sequence());

@@ -22,7 +22,6 @@ import dev.muster.server.rpc.access.AccessDryRun;
 import dev.muster.server.rpc.access.Caller;
 import dev.muster.server.rpc.service.LeaseService;
 import dev.muster.server.rpc.service.UnaryCallCompleter;
-import dev.muster.server.rpc.service.WriteRules;
 import dev.muster.server.rpc.session.SessionOpening.Opened;
 import dev.muster.server.rpc.session.SessionService.Dependencies;
 import dev.muster.v1.ClientFrame;
@@ -336,10 +335,9 @@ public final class SessionHandler implements StreamObserver<ByteString> {
         SessionCommands commands = commands();
         List<Write> writes = new ArrayList<>();
         SessionReadBatch reads = new SessionReadBatch(dependencies, caller, replies);
-        boolean allAllowed = WriteRules.allowAll(dependencies.replica());
         for (ByteString encoded : frame.getRequestsList()) {
             inFlight.incrementAndGet();
-            EncodedRegistration registration = allAllowed ? EncodedRegistration.read(encoded) : null;
+            EncodedRegistration registration = EncodedRegistration.read(encoded);
             if (registration != null) {
                 long correlation = registration.correlation();
                 dependencies

@@ -65,12 +65,6 @@ final class SilentLeaderDetectorTest {
     }
 
     @Test
-    void aLeaderThatMayHaveAnEarlierReleaseGetsTheIdleInterval() {
-        network.isUpgraded = false;
-        assertThat(verdictAfterEntry()).isEqualTo("HOST_LOST after 400 ms");
-    }
-
-    @Test
     void aDistantHostGetsMoreTime() {
         watch = silence.watch(LEADER, network, Duration.ofMillis(40));
 
@@ -199,7 +193,6 @@ final class SilentLeaderDetectorTest {
         int completingHandshake = Integer.MAX_VALUE;
         int handshakes;
         boolean trickles;
-        boolean isUpgraded = true;
         String candidate = "";
 
         @Override
@@ -225,11 +218,6 @@ final class SilentLeaderDetectorTest {
         @Override
         public List<Peer> others() {
             return others.stream().map(node -> new Peer(node, "", "", "")).toList();
-        }
-
-        @Override
-        public boolean sendFrequentHeartbeats() {
-            return isUpgraded;
         }
 
         @Override

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft.interleaving;
 
+import dev.muster.server.raft.transport.PingRequestType;
+import dev.muster.internal.v1.PeerView;
 import dev.muster.server.raft.transport.Frame;
 import dev.muster.server.raft.transport.PeerLinkFactory;
 import dev.muster.server.raft.transport.PeerSecurity;
@@ -40,6 +42,7 @@ final class ScriptedPeer implements Closeable {
         this.log = new ArrayList<>(log);
         this.port =
                 new PeerServer(PeerLinkFactory.parseAddress(self.getAddress()), PeerSecurity.PLAINTEXT, this::answer);
+        port.answerPings(PingRequestType.VIEW, content -> PeerView.getDefaultInstance().toByteArray());
         port.start();
     }
 

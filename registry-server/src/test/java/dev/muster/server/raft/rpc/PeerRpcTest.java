@@ -69,6 +69,7 @@ final class PeerRpcTest {
     private final ElectionTimeouts timeouts =
             new ElectionTimeouts(Duration.ofSeconds(1), Duration.ofSeconds(2), nanos::get);
     private boolean abstains;
+    private boolean isMemberNew = true;
     private DataFolder data;
     private PeerRpc rpc;
 
@@ -100,7 +101,8 @@ final class PeerRpcTest {
                         new EntryVerifier(),
                         DamagedEntryPolicyTest.withoutNode(),
                         new CommitProgress("n1", timeouts, nanos::get),
-                        () -> abstains));
+                        () -> abstains,
+ member -> isMemberNew));
     }
 
     @AfterEach
@@ -154,6 +156,20 @@ final class PeerRpcTest {
                 await().ignoreException(BindException.class).until(() -> voter(node.address()), Objects::nonNull);
         assertThat(rpc.requestVote(VOTE).getTerm()).isEqualTo(7);
         restarted.close();
+    }
+
+    @Test
+    void memberThatMayNotBeAskedGetsOnlyQuestionsForItsLog() throws IOException {
+        isMemberNew = false;
+        try (PeerServer node = voter(ANY_PORT)) {
+            rpc.addRaftPeers(List.of(RaftPeer.newBuilder()
+                    .setId(PEER)
+                    .setAddress("127.0.0.1:" + node.address().getPort())
+                    .build()));
+
+            assertThatThrownBy(() -> rpc.requestVote(VOTE)).hasMessageContaining("does not report support");
+            assertThat(rpc.requestVote(LOG_COMPARISON).getTerm()).isEqualTo(7);
+        }
     }
 
     private static PeerServer voter(InetSocketAddress address) throws IOException {

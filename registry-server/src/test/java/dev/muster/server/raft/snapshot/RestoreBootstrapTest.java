@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft.snapshot;
 
+import dev.muster.reserved.FeatureLevels;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -60,7 +61,7 @@ final class RestoreBootstrapTest {
 
     @Test
     void aBackupBecomesTheFirstSnapshotOfTheNewLog() throws IOException {
-        write(folder.backupFile());
+        write(backedUp, folder.backupFile());
 
         RestoreBootstrap.installBackup(folder);
         RestoreBootstrap.installBackup(folder);
@@ -73,8 +74,17 @@ final class RestoreBootstrapTest {
     }
 
     @Test
+    void anOldBackupIsRaisedBeforeItsEpochBegins() throws IOException {
+        write(backedUp.toBuilder().featureLevel(3).build(), folder.backupFile());
+
+        RestoreBootstrap.installBackup(folder);
+
+        assertThat(new SnapshotStore(folder).load().state().featureLevel()).isEqualTo(FeatureLevels.FLOOR);
+    }
+
+    @Test
     void aBackupBesideALogIsRefused() throws IOException {
-        write(folder.backupFile());
+        write(backedUp, folder.backupFile());
         Files.createDirectories(folder.raftFolder());
 
         assertThatThrownBy(() -> RestoreBootstrap.installBackup(folder))
@@ -86,7 +96,7 @@ final class RestoreBootstrapTest {
 
     @Test
     void aDamagedBackupIsRefusedByName() throws IOException {
-        write(folder.backupFile());
+        write(backedUp, folder.backupFile());
         byte[] bytes = Files.readAllBytes(folder.backupFile());
         bytes[bytes.length / 2] ^= 1;
         Files.write(folder.backupFile(), bytes);
@@ -99,9 +109,9 @@ final class RestoreBootstrapTest {
         assertThat(new SnapshotStore(folder).load()).isNull();
     }
 
-    private void write(Path file) throws IOException {
+    private static void write(RegistryState state, Path file) throws IOException {
         try (OutputStream out = Files.newOutputStream(file)) {
-            SnapshotCodec.write(backedUp, new SnapshotCodec.Position(RaftGroupConfig.GROUP, 9, 41), out);
+            SnapshotCodec.write(state, new SnapshotCodec.Position(RaftGroupConfig.GROUP, 9, 41), out);
         }
     }
 }

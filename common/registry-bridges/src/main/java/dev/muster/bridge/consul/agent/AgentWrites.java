@@ -8,7 +8,6 @@ import dev.muster.bridge.consul.ConsulEntry;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
 import dev.muster.core.validation.Validation;
-import dev.muster.reserved.FeatureLevels;
 import dev.muster.status.ErrorStatus;
 import dev.muster.v1.DeregisterRequest;
 import dev.muster.v1.GrantLeaseRequest;
@@ -52,8 +51,6 @@ import java.util.function.Supplier;
  * {@code DeregisterCriticalServiceAfter}, it is an hour from the last heartbeat of any kind.
  */
 final class AgentWrites {
-    /** The feature level that registrations need. From this level on, every leader marks an instance as down when it misses its TTL. */
-    private static final int FEATURE_LEVEL = FeatureLevels.CONSUL_REGISTRATION;
     /** The maximum number of attempts for a change that conflicts with concurrent changes of the same instance. */
     private static final int MAX_ATTEMPTS = 4;
     /** After these errors it is certain that a registration was not executed. */
@@ -78,7 +75,6 @@ final class AgentWrites {
         caller.authorize(first);
         return agent.newest().thenCompose(state -> {
             // Validate as much as possible before anything is written.
-            checkLevel(state);
             Validation.forFeatureLevel(state.featureLevel()).register(first);
             checkUnique(state, posted.entry());
             Optional<AgentInstance> before =
@@ -110,16 +106,6 @@ final class AgentWrites {
                 .build();
         return caller.call(LeasesGrpc.getKeepAliveMethod(), leases)
                 .thenApply(renewed -> renewed.getUnknownCount() == 0);
-    }
-
-    private static void checkLevel(RegistryState state) {
-        if (state.featureLevel() < FEATURE_LEVEL) {
-            throw Rejection.of(
-                    Reason.REASON_UNSUPPORTED,
-                    "the registration of clients of Consul needs feature level " + FEATURE_LEVEL + ", but level "
-                            + state.featureLevel()
-                            + " is active: when all nodes run the new release, use 'muster upgrade finish'");
-        }
     }
 
     private void checkUnique(RegistryState state, ConsulEntry entry) {

@@ -92,7 +92,6 @@ final class AgentWritesTest {
 
     @Test
     void leaseOfARegistrationIsRevokedOnlyIfItHasCertainlyFailed() {
-        node.leader = node.leader.toBuilder().featureLevel(4).build();
         node.failures.put(RegisterRequest.class, Reason.REASON_UNKNOWN_OUTCOME);
         assertThatThrownBy(writes.register(posted(""))::join).hasMessageContaining("UNKNOWN_OUTCOME");
         assertThat(node.sent(RevokeLeaseRequest.class)).isEmpty();
@@ -107,22 +106,12 @@ final class AgentWritesTest {
 
     @Test
     void registrationThatItsClientHasGivenUpWritesNothing() {
-        node.leader = node.leader.toBuilder().featureLevel(4).build();
         abandoned = true;
 
         assertThat(writes.register(posted(""))).isCompletedExceptionally();
 
         assertThat(node.sent(GrantLeaseRequest.class)).isEmpty();
         assertThat(node.sent(RegisterRequest.class)).isEmpty();
-    }
-
-    @Test
-    void registrationNeedsLeadersThatMarkInstances() {
-        node.leader = node.leader.toBuilder().featureLevel(3).build();
-
-        assertThatThrownBy(writes.register(posted(""))::join).hasMessageContaining("muster upgrade finish");
-
-        assertThat(node.sent(GrantLeaseRequest.class)).isEmpty();
     }
 
     private static PostedService posted(String removal) {
