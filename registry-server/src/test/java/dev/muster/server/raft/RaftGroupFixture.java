@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -65,29 +66,29 @@ public final class RaftGroupFixture implements AutoCloseable {
     public final List<String> fatals = new CopyOnWriteArrayList<>();
 
     RaftGroupFixture(Path root, int nodes, RaftOptions options) throws IOException {
-        this(root, nodes, nodes, options, 0);
+        this(root, nodes, nodes, options, 0, FreePorts::next);
         startElection();
     }
 
     /** Starts only the first of three founders. It stays a follower, and the test plays the leaders. */
     static RaftGroupFixture loneFollower(Path root) {
-        return loneFollower(root, 0);
+        return loneFollower(root, 0, FreePorts::next);
     }
 
     /** Groups with different numbers have different peer ids, so that they can run at the same time. */
-    public static RaftGroupFixture loneFollower(Path root, int number) {
+    public static RaftGroupFixture loneFollower(Path root, int number, IntSupplier ports) {
         return new RaftGroupFixture(
-                root, 3, 1, options(Duration.ofMinutes(5), Duration.ofMinutes(6), 20_000, 0), number);
+                root, 3, 1, options(Duration.ofMinutes(5), Duration.ofMinutes(6), 20_000, 0), number, ports);
     }
 
-    private RaftGroupFixture(Path root, int nodes, int started, RaftOptions options, int number) {
+    private RaftGroupFixture(Path root, int nodes, int started, RaftOptions options, int number, IntSupplier ports) {
         this.number = number;
         this.root = root;
         this.options = options;
         for (int i = 1; i <= nodes; i++) {
             DataFolder folder = openFolder(i, "n" + i);
             folders.add(folder);
-            founders.add(peer(folder));
+            founders.add(peer(folder, "127.0.0.1:" + ports.getAsInt()));
         }
         for (int i = 0; i < started; i++) {
             replicas.add(startReplica(folders.get(i), founders.get(i), founders));

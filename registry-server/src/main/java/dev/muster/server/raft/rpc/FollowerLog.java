@@ -7,11 +7,15 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.server.protocol.RaftServerProtocol;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.function.CheckedSupplier;
 
@@ -32,6 +36,9 @@ final class FollowerLog {
 
     /** The index of the last installed snapshot. Ratis sets its flush index to it, also if the log is longer. */
     private volatile long installedIndex = Long.MIN_VALUE;
+
+    /** The last entry of the newest snapshot that a leader has installed. */
+    private volatile TermIndex installedEntry = TermIndex.INITIAL_VALUE;
 
     /** Passes entries to Ratis. The reply follows when the disk has written them. */
     CompletableFuture<AppendEntriesReplyProto> append(RaftServer.Division division, AppendEntriesRequestProto request)
@@ -85,8 +92,24 @@ final class FollowerLog {
             if (log.getFlushIndex() != flushed) {
                 installedIndex = log.getFlushIndex();
             }
+            if (reply.getResult() == InstallSnapshotResult.SUCCESS && chunk.getSnapshotChunk().getDone()) {
+                installedEntry = TermIndex.valueOf(chunk.getSnapshotChunk().getTermIndex());
+            }
             return reply;
         });
+    }
+
+    /**
+     * Returns the reply of Ratis to a candidate, as a refusal if the candidate lacks entries of an installed snapshot. Until
+     * the state machine has read that snapshot, Ratis compares the candidate with an earlier one.
+     */
+    RequestVoteReplyProto checkVote(RequestVoteRequestProto request, RequestVoteReplyProto reply) {
+        if (TermIndex.valueOf(request.getCandidateLastEntry()).compareTo(installedEntry) >= 0) {
+            return reply;
+        }
+        return reply.toBuilder()
+                .setServerReply(reply.getServerReply().toBuilder().setSuccess(false))
+                .build();
     }
 
     /**

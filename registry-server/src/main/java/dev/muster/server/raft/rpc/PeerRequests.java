@@ -93,7 +93,7 @@ public final class PeerRequests implements PeerServer.Handler {
                 var reply = request.getPreVote() && !Candidacy.isLogComparison(request)
                         ? turns.answerPreVote(request, () -> server.requestVote(request))
                         : server.requestVote(request);
-                yield CompletableFuture.completedFuture(reply);
+                yield CompletableFuture.completedFuture(log.checkVote(request, reply));
             }
             case INSTALL_SNAPSHOT -> {
                 var request = frame.message(InstallSnapshotRequestProto.parser());

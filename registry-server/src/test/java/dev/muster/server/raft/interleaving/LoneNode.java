@@ -15,12 +15,16 @@ import dev.muster.server.raft.transport.PeerLink;
 import dev.muster.server.raft.transport.PeerLinkFactory;
 import dev.muster.server.raft.transport.PeerSecurity;
 import dev.muster.server.raft.transport.RefusedException;
+import dev.muster.support.FreePorts;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
@@ -43,6 +47,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
  * knows that 0 and 1 are committed. No election timeout ends during a test.
  */
 final class LoneNode {
+    /** The ports of stopped nodes. A run of all orders has more nodes than the machine has ports. */
+    private static final Queue<Integer> UNUSED_PORTS = new ConcurrentLinkedQueue<>();
+
     final ThreadGroup threads = new ThreadGroup("n1");
     final RaftReplica replica;
     final RaftServer.Division division;
@@ -52,6 +59,7 @@ final class LoneNode {
     final ScriptedPeer n3;
 
     private final Path root;
+    private final List<Integer> ports = new CopyOnWriteArrayList<>();
     private final RaftGroupFixture group;
     private final PeerConnector connector = new PeerConnector(PeerSecurity.PLAINTEXT);
     private final List<CompletableFuture<?>> started = new CopyOnWriteArrayList<>();
@@ -59,7 +67,7 @@ final class LoneNode {
     LoneNode(Path parent, int number) throws Exception {
         Path folder = parent.resolve("run-" + number);
         root = folder;
-        group = call(() -> RaftGroupFixture.loneFollower(folder, number)).get(Hang.SECONDS, SECONDS);
+        group = call(() -> RaftGroupFixture.loneFollower(folder, number, this::takePort)).get(Hang.SECONDS, SECONDS);
         replica = group.replica(0);
         division = group.division(0);
         messages = new Messages(
@@ -72,6 +80,12 @@ final class LoneNode {
         assertThat(send(messages.append(2, 1, null, log, 1)).get(Hang.SECONDS, SECONDS))
                 .map(AppendEntriesReplyProto::getResult)
                 .contains(AppendResult.SUCCESS);
+    }
+
+    private int takePort() {
+        int port = Objects.requireNonNullElseGet(UNUSED_PORTS.poll(), FreePorts::next);
+        ports.add(port);
+        return port;
     }
 
     List<String> fatals() {
@@ -161,6 +175,7 @@ final class LoneNode {
             n2.close();
             n3.close();
             connector.close();
+            UNUSED_PORTS.addAll(ports);
             DurableFile.deleteFolder(root);
             return root;
         });
