@@ -26,6 +26,12 @@ public final class Gate {
     private static final Checkout CHECKOUT = new Checkout(Path.of("").toAbsolutePath());
     private static final Path TARGET = CHECKOUT.root().resolve(".ci/target");
 
+    /** Gives the modules a Maven repository in front of that of the user. */
+    private static final Map<String, String> REPOSITORY = Map.of(
+            "MAVEN_ARGS",
+            "-Dmaven.repo.local=" + WORK + "/repository -Dmaven.repo.local.tail=" + System.getProperty("user.home")
+                    + "/.m2/repository");
+
     private final List<TestCase> tests = CHECKOUT.tests();
     private final Selection selection;
     private final Shell plain;
@@ -133,7 +139,7 @@ public final class Gate {
                             "verify",
                             testsOf(Level.UNIT),
                             () -> plain.succeeds("./mvnw verify " + TestRunner.GO_ON, agent("verify"))
-                                    && build(equipped, profiles)));
+                                    && (built || build(equipped, profiles))));
         }
         if (!built) {
             prepare("build", () -> build(equipped, profiles));
@@ -236,24 +242,26 @@ public final class Gate {
         }
     }
 
+    /**
+     * Builds all modules from clean sources, with the checks. The later steps reuse the classes, so each file is compiled once. A
+     * release run builds again, because its packages need the installed programs.
+     */
     private boolean check() {
-        String maven = "./mvnw --quiet -Papplications,benchmarks ";
-        String checks = "-Pchecks --fail-at-end -DskipTests -Dassembly.skipAssembly -Dcyclonedx.skip clean package";
-        boolean passed = plain.succeeds(maven + checks, List.of());
-        return plain.succeeds(maven + "clean", List.of()) && passed;
+        boolean passed = plain.with(REPOSITORY)
+                .succeeds(
+                        "./mvnw --quiet -Papplications,benchmarks,checks --fail-at-end -DskipTests clean install",
+                        List.of());
+        built = passed && selection.isGate();
+        return passed;
     }
 
-    /** Returns the variables of {@code .ci/install}. The modules get a Maven repository in front of that of the user. */
+    /** Returns the variables of {@code .ci/install}, and the repository. */
     private static Map<String, String> environment() {
-        Map<String, String> variables = new HashMap<>();
+        Map<String, String> variables = new HashMap<>(REPOSITORY);
         CHECKOUT.read(WORK + "/environment")
                 .lines()
                 .map(line -> line.split("=", 2))
                 .forEach(pair -> variables.put(pair[0], pair[1]));
-        variables.put(
-                "MAVEN_ARGS",
-                "-Dmaven.repo.local=" + WORK + "/repository -Dmaven.repo.local.tail=" + System.getProperty("user.home")
-                        + "/.m2/repository");
         return variables;
     }
 
