@@ -71,7 +71,7 @@ install_and_deploy() {
   echo '{"name": "web", "main": "web.mjs"}' >web/package.json
   "$home/bin/muster" keeper init web | sed 's/^trial: .*/trial: 1s/' >web.yaml
   printf 1 >web/version
-  MUSTER_DEPLOYER=alice inside "$home/bin/hosts.sh" deploy web.yaml web alpha delta --keyspace ticket
+  MUSTER_DEPLOYER=alice inside "$home/bin/muster" deploy web.yaml web --hosts alpha,delta --keyspace ticket
   printf 2 >web/version
   echo 'hosts: [alpha, delta]' >>web.yaml
   MUSTER_DEPLOYER=bob inside "$home/bin/muster" deploy web.yaml web --label second --secrets - \
