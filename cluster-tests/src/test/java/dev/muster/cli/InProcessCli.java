@@ -2,8 +2,8 @@
 package dev.muster.cli;
 
 import dev.muster.cli.context.Connector;
-import dev.muster.host.StopSignal;
 import dev.muster.cli.output.Console;
+import dev.muster.host.StopSignal;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.Writer;
@@ -50,10 +50,12 @@ public final class InProcessCli {
 
     /** Returns the command line model with all subcommands. */
     public static CommandLine model() {
-        return program(Map.of(), new StringWriter(), new StringWriter(), new CompletableFuture<>()).model();
+        return program(Map.of(), new StringWriter(), new StringWriter(), new CompletableFuture<>())
+                .model();
     }
 
-    private static Program program(Map<String, String> environment, Writer out, Writer err, CompletableFuture<Void> stop) {
+    private static Program program(
+            Map<String, String> environment, Writer out, Writer err, CompletableFuture<Void> stop) {
         StopSignal signal = new StopSignal();
         var _ = stop.thenRun(signal::request);
         Console console = new Console(new PrintWriter(out), new PrintWriter(err));

@@ -58,6 +58,7 @@ abstract class RecordedData {
     private static final String DEPLOYED = "keeper-deployed";
     private static final String HISTORY = "keeper-history";
     private static final String AFTER_CHANGE = "backup-after-change";
+
     @TempDir
     private Path folder;
 
@@ -327,9 +328,11 @@ abstract class RecordedData {
         OpenedNode.assertShows(
                 data, endpoint -> Answers.of(endpoint, files), release.answers(name), CHANGED_BY_RESTORE);
         try (OpenedNode node = OpenedNode.open(data)) {
-            Map<String, JsonElement> now = issuing(Answers.of(node.endpoint(), files).to("keys ls"));
+            Map<String, JsonElement> now =
+                    issuing(Answers.of(node.endpoint(), files).to("keys ls"));
             // The recorded node went on issuing numbers after the backup.
-            Map<String, JsonElement> before = issuing(release.answers("node-stopped").get("keys ls"));
+            Map<String, JsonElement> before =
+                    issuing(release.answers("node-stopped").get("keys ls"));
             assertThat(now).containsKey("ticket");
             now.forEach((keyspace, rest) -> assertNoNumberRepeats(before.get(keyspace), rest));
         }

@@ -156,7 +156,8 @@ final class HostsDeployIT {
         Files.writeString(folder.resolve(WEB).resolve("version"), "2");
         Files.createDirectory(folder.resolve("elsewhere"));
 
-        String release = releaseIn(operate("cd elsewhere; muster deploy ../web.yaml ../web*build --hosts delta,epsilon"));
+        String release =
+                releaseIn(operate("cd elsewhere; muster deploy ../web.yaml ../web*build --hosts delta,epsilon"));
 
         assertThat(call("web", "/")).containsOnly("2");
         return release;
@@ -194,7 +195,8 @@ final class HostsDeployIT {
     private void rollbackChecksAllHostsFirst(String previous) throws Exception {
         String directory = WEB_RELEASES + "/" + previous;
         rack.succeeds("epsilon", "mv " + directory + "/version /root");
-        assertThat(ends(3, "rollback", "web", "--hosts=delta,epsilon")).contains("a file in " + directory + " has changed");
+        assertThat(ends(3, "rollback", "web", "--hosts=delta,epsilon"))
+                .contains("a file in " + directory + " has changed");
         assertThat(call("web", "/")).containsOnly("3");
         rack.succeeds("epsilon", "mv /root/version " + directory);
 

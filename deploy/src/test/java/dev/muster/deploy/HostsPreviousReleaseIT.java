@@ -110,7 +110,8 @@ final class HostsPreviousReleaseIT {
     }
 
     private void thisReleaseDeploysWithoutAnUpgrade() throws Exception {
-        operate("printf 2 >web/version; echo early >web/note; muster deploy web.yaml web --hosts gamma,delta; rm web/note");
+        operate(
+                "printf 2 >web/version; echo early >web/note; muster deploy web.yaml web --hosts gamma,delta; rm web/note");
         assertWebAnswers("2");
         operate("muster rollback web --hosts gamma,delta");
         assertWebAnswers("1");

@@ -207,7 +207,10 @@ final class Rack {
         System.out.printf(
                 "%s %s: %d after %d ms%n%s%n",
                 program.getFileName(),
-                String.join(" ", arguments), result.code(), (System.nanoTime() - start) / 1_000_000, result.text());
+                String.join(" ", arguments),
+                result.code(),
+                (System.nanoTime() - start) / 1_000_000,
+                result.text());
         return result;
     }
 

@@ -41,7 +41,8 @@ public record LookupQuery(
 
     /** Selects all serving instances of a service in the client's default namespace, linearizable. */
     public static LookupQuery of(String service) {
-        return new LookupQuery("", service, "", false, Consistency.LINEARIZABLE, 0, Optional.empty(), Optional.empty(), "");
+        return new LookupQuery(
+                "", service, "", false, Consistency.LINEARIZABLE, 0, Optional.empty(), Optional.empty(), "");
     }
 
     /** Returns a copy for another namespace. */

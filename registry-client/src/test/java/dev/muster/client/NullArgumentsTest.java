@@ -78,7 +78,10 @@ class NullArgumentsTest {
                 call("sessionTtl", () -> MusterClient.builder().sessionTtl(null)),
                 call("requestTimeout", () -> MusterClient.builder().requestTimeout(null)),
                 call("diskCache", () -> MusterClient.builder().diskCache(null)),
-                call("id", () -> new LookupQuery("", "a", null, false, Consistency.LOCAL, 0, Optional.empty(), Optional.empty(), "")),
+                call(
+                        "id",
+                        () -> new LookupQuery(
+                                "", "a", null, false, Consistency.LOCAL, 0, Optional.empty(), Optional.empty(), "")),
                 call(
                         "endpoint",
                         () -> MusterClient.builder()

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core;
 
-import dev.muster.core.replay.PastRules;
 import dev.muster.core.access.AccessControl;
 import dev.muster.core.catalog.Catalog;
 import dev.muster.core.catalog.InstanceRecord;
@@ -14,6 +13,7 @@ import dev.muster.core.lease.Lease;
 import dev.muster.core.lease.Leases;
 import dev.muster.core.lock.LockHolds;
 import dev.muster.core.maintenance.Maintenances;
+import dev.muster.core.replay.PastRules;
 import dev.muster.core.session.AutomaticResults;
 import dev.muster.core.session.KeyedResults;
 import dev.muster.core.session.Sessions;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core;
 
-import dev.muster.core.replay.PastRules;
 import dev.muster.core.event.OpenPair;
 import dev.muster.core.keyspace.KeyspaceSpec;
 import dev.muster.core.keyspace.Uint128;
 import dev.muster.core.name.InstanceName;
+import dev.muster.core.replay.PastRules;
 import dev.muster.v1.Error;
 import dev.muster.v1.ErrorKind;
 import dev.muster.v1.Reason;

@@ -93,7 +93,7 @@ public final class Main {
 
     /** Creates the MBean server, which Ratis needs at its start, and the trimmer. This is slow, so it runs beside the start of the node. */
     private static void startManagement() {
-        var unused = ManagementFactory.getPlatformMBeanServer();
+        var _ = ManagementFactory.getPlatformMBeanServer();
         HeapTrimmer.start();
     }
 

@@ -41,6 +41,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -94,7 +95,7 @@ final class OlderClusterTest {
         }
         try (TestCluster cluster = older.start()) {
             assertThat(cluster.awaitLeader().status().featureLevel()).isLessThan(FeatureLevels.FLOOR);
-            TestNode third = leaveDifferentLogs(cluster).get(last.ordinal());
+            TestNode third = leaveDifferentLogs(cluster).get(last);
             cluster.nodes().forEach(node -> node.install(Release.current()));
             List<TestNode> pair =
                     cluster.nodes().stream().filter(node -> node != third).toList();
@@ -154,8 +155,8 @@ final class OlderClusterTest {
                 .setting("election.timeout=2s");
     }
 
-    /** Kills the nodes one by one, and returns them in the order of {@link Log}. */
-    private List<TestNode> leaveDifferentLogs(TestCluster cluster) throws Exception {
+    /** Kills the nodes one by one, and returns them by their logs. */
+    private Map<Log, TestNode> leaveDifferentLogs(TestCluster cluster) throws Exception {
         TestNode leader = cluster.awaitLeader();
         List<TestNode> followers = cluster.followers();
         ManagedChannel channel = connect(cluster, leader);
@@ -176,13 +177,20 @@ final class OlderClusterTest {
         leader.kill();
         followers.getLast().kill();
         assertThat(hasInLog(leader, "rated")).isTrue();
-        return List.of(followers.getFirst(), followers.getLast(), leader);
+        return Map.of(
+                Log.BEHIND_A_SNAPSHOT,
+                followers.getFirst(),
+                Log.COMPLETE,
+                followers.getLast(),
+                Log.WITH_AN_UNCOMMITTED_TAIL,
+                leader);
     }
 
     /** A write of a session is refused only when it is applied. The rules of level 6 would accept this one. */
     private static void logRefusedCommand(ManagedChannel channel) throws InterruptedException, StatusException {
-        var session =
-                SessionsGrpc.newBlockingV2Stub(channel).withDeadlineAfter(TIMEOUT).open();
+        var session = SessionsGrpc.newBlockingV2Stub(channel)
+                .withDeadlineAfter(TIMEOUT)
+                .open();
         session.write(ClientFrame.newBuilder()
                 .setHello(ClientHello.newBuilder().setClientName("newer").setTtlMillis(600_000))
                 .build());

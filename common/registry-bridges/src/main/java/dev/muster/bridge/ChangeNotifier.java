@@ -42,7 +42,7 @@ public final class ChangeNotifier {
     public void onChange() {
         CompletableFuture<Void> waiting = next.get();
         if (waiting != null && next.compareAndSet(waiting, null)) {
-            var unused = waiting.completeOnTimeout(null, WINDOW_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = waiting.completeOnTimeout(null, WINDOW_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 }

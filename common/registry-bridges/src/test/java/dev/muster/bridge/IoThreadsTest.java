@@ -15,7 +15,7 @@ final class IoThreadsTest {
         Channel socket = threads.register(new NioSocketChannel()).sync().channel();
 
         threads.execute(() -> {
-            var unused = threads.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+            var _ = threads.shutdownGracefully(0, 0, TimeUnit.SECONDS);
         });
 
         assertThat(threads.awaitTermination(30, TimeUnit.SECONDS)).isTrue();

@@ -74,7 +74,7 @@ public final class MusterExtension implements BeforeAllCallback, AfterEachCallba
     public List<ServiceInstance> await(String service, int count) {
         CompletableFuture<List<ServiceInstance>> reached = new CompletableFuture<>();
         try (ServiceView view = client().view(service)) {
-            var unused = view.onChange(snapshot -> {
+            var _ = view.onChange(snapshot -> {
                 if (snapshot.serving().size() == count) {
                     reached.complete(snapshot.serving());
                 }

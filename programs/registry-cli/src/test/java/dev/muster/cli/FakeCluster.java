@@ -125,7 +125,8 @@ public final class FakeCluster implements ClusterAdmin {
     }
 
     /** Returns the same answer of a node with this release and these feature levels. */
-    public static NodeAnswer<NodeStatus> running(NodeAnswer<NodeStatus> node, String version, int active, int supported) {
+    public static NodeAnswer<NodeStatus> running(
+            NodeAnswer<NodeStatus> node, String version, int active, int supported) {
         NodeStatus status = node.answer().orElseThrow();
         return NodeAnswer.of(
                 node.endpoint(),

@@ -64,9 +64,7 @@ final class ServiceArguments {
 
     private Arguments byName(String command, ServiceCommand.Data data) {
         return arguments(
-                command,
-                List.of(target.name()),
-                new ServiceSettings(Optional.empty(), Optional.empty(), "", data));
+                command, List.of(target.name()), new ServiceSettings(Optional.empty(), Optional.empty(), "", data));
     }
 
     private Arguments arguments(String command, List<String> operands, ServiceSettings settings) {

@@ -11,10 +11,7 @@ import java.util.Optional;
  * @param label the name for the release; empty for one from the artifact
  */
 record ServiceSettings(
-        Optional<Secrets> secrets,
-        Optional<Verification> verification,
-        String label,
-        ServiceCommand.Data data) {
+        Optional<Secrets> secrets, Optional<Verification> verification, String label, ServiceCommand.Data data) {
     static final ServiceSettings NONE =
             new ServiceSettings(Optional.empty(), Optional.empty(), "", ServiceCommand.Data.ASK);
 

@@ -58,8 +58,8 @@ final class RestartPlanner {
     void requireCompatibleNodes(boolean converts) {
         boolean restartsInTurn =
                 (converts || request.command() == Command.RESTART) && !request.atOnce() && cluster.size() > 1;
-        List<Host> running = cluster.hosts(seat ->
-                seat.host().state() != Host.State.NONE && !request.adds(seat.host().destination()));
+        List<Host> running = cluster.hosts(seat -> seat.host().state() != Host.State.NONE
+                && !request.adds(seat.host().destination()));
         boolean adds = request.command() == Command.ADD || request.command() == Command.REPLACE;
         if (running.isEmpty() || !(restartsInTurn || adds)) {
             return;
@@ -79,7 +79,8 @@ final class RestartPlanner {
             return;
         }
         Map<String, String> versions = new HashMap<>();
-        running.forEach(host -> versions.put(host.node(), host.facts().text("uses").replaceFirst("^muster-", "")));
+        running.forEach(
+                host -> versions.put(host.node(), host.facts().text("uses").replaceFirst("^muster-", "")));
         reports.forEach(words -> versions.put(words[0], words[2]));
         int level = reports.stream()
                 .mapToInt(words -> Integer.parseInt(words[1]))
@@ -191,7 +192,8 @@ final class RestartPlanner {
      * the nodes on hosts that ssh does not reach.
      */
     private boolean mayAnyNodeServe() {
-        Map<String, Facts> answers = plan.ask(AnswerTopic.SERVING, destinations(), new Question.AskServing(allEndpoints()));
+        Map<String, Facts> answers =
+                plan.ask(AnswerTopic.SERVING, destinations(), new Question.AskServing(allEndpoints()));
         return destinations().stream()
                 .map(answers::get)
                 .anyMatch(facts -> facts == null || facts.has("error") || facts.has("serves"));

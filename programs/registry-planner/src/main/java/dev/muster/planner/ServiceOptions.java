@@ -11,8 +11,7 @@ import java.util.Optional;
  * @param keepsData whether {@code undeploy} leaves the home directory of the service
  * @param isConfirmed whether {@code undeploy} may delete that directory without asking
  */
-record ServiceOptions(
-        Optional<String> secrets, boolean verifies, boolean keepsData, boolean isConfirmed) {
+record ServiceOptions(Optional<String> secrets, boolean verifies, boolean keepsData, boolean isConfirmed) {
     static ServiceOptions of(Facts facts) {
         return new ServiceOptions(
                 facts.has("secrets") ? Optional.of(facts.text("secrets")) : Optional.empty(),

@@ -57,8 +57,8 @@ final class ServiceSurvey {
             Facts facts = input.about(AnswerTopic.SURVEY).getOrDefault(destination, Facts.NONE);
             Host host = new Host(destination, facts);
             if (!ServiceState.isComplete(facts)) {
-                plan.problem(host + " " + Survey.failure(destination, facts)
-                        + "; to go on without it, add --skip " + host.name());
+                plan.problem(host + " " + Survey.failure(destination, facts) + "; to go on without it, add --skip "
+                        + host.name());
             } else if (!host.isSeparate()) {
                 plan.problem(host + " has no keeper with separate users (expected: a host of \"hosts.sh setup\" or"
                         + " \"hosts.sh add --services\")");

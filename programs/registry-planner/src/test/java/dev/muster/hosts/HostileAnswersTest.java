@@ -154,14 +154,7 @@ final class HostileAnswersTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "setup alpha",
-                "restart alpha --at-once",
-                "renew alpha",
-                "deploy",
-                "rollback"
-            })
+    @ValueSource(strings = {"setup alpha", "restart alpha --at-once", "renew alpha", "deploy", "rollback"})
     void noOtherHostChangesBecauseOfThemAndNoKeyLeaves(String command) throws Exception {
         List<Sent> honest = run(command, UnaryOperator.identity(), true);
         assertThat(honest)

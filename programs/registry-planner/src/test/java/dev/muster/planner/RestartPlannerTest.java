@@ -50,7 +50,8 @@ final class RestartPlannerTest {
         site.host("beta").version = version;
         site.featureLevel = level;
 
-        assertThat(site.refuses(RESTART)).contains(cause, "upgrade to 0.8.0 first", "muster upgrade finish", "--at-once");
+        assertThat(site.refuses(RESTART))
+                .contains(cause, "upgrade to 0.8.0 first", "muster upgrade finish", "--at-once");
         assertThat(site.refuses("add delta alpha beta gamma --insecure")).contains(cause, RESTART + " --at-once");
         assertThat(site.refuses("setup alpha beta gamma --insecure")).contains(cause, "add --at-once");
         assertThat(site.succeeds(RESTART + " --at-once").restarts()).containsExactly("restart alpha,beta,gamma");

@@ -184,9 +184,7 @@ public final class GrpcClient implements MusterClient {
         events = new GrpcEventLog(
                 loop, blocking, this::connections, calls, callbacks, options.namespace(), this::submitWrite);
         locks = new GrpcLocks(
-                new LockContext(loop, this::connections, blocking, random, timeout),
-                options.clientName(),
-                unique);
+                new LockContext(loop, this::connections, blocking, random, timeout), options.clientName(), unique);
         backups = new GrpcBackups(loop, blocking, this::nodePool, timeout);
         parts = newParts(loop.generation());
         // Safe outside the event loop, because no other thread uses the loop before the constructor returns.
@@ -345,7 +343,7 @@ public final class GrpcClient implements MusterClient {
     @Override
     public CompletableFuture<WriteResult> writeAsync(Change change) {
         Objects.requireNonNull(change, "change");
-        return submitChange(MessageMapper.request(change, options.namespace()), List.of(change));
+        return submitChange(MessageMapper.request(change, options.namespace()));
     }
 
     @Override
@@ -356,10 +354,10 @@ public final class GrpcClient implements MusterClient {
     @Override
     public CompletableFuture<WriteResult> writeAllAsync(List<Change> changes) {
         Objects.requireNonNull(changes, "changes");
-        return submitChange(MessageMapper.request(changes, options.namespace()), changes);
+        return submitChange(MessageMapper.request(changes, options.namespace()));
     }
 
-    private CompletableFuture<WriteResult> submitChange(Request.Builder request, List<Change> changes) {
+    private CompletableFuture<WriteResult> submitChange(Request.Builder request) {
         checkOpen();
         return write(() -> submitWrite(request), MessageMapper::writeResult);
     }
@@ -367,9 +365,7 @@ public final class GrpcClient implements MusterClient {
     /** Begins a write, and returns its result for the application. */
     private <T> CompletableFuture<WriteResult> write(
             Supplier<CompletableFuture<T>> start, Function<T, WriteResult> result) {
-        return loop.call(
-                PendingCalls.Kind.WRITE,
-                () -> Futures.forCaller(loop, start.get(), result));
+        return loop.call(PendingCalls.Kind.WRITE, () -> Futures.forCaller(loop, start.get(), result));
     }
 
     private CompletableFuture<Result> submitWrite(Request.Builder request) {
@@ -419,8 +415,7 @@ public final class GrpcClient implements MusterClient {
         checkOpen();
         BatchRequest request = MessageMapper.batch(changes, options.namespace());
         return write(
-                () -> connections().calls().write(RegistryGrpc.getBatchMethod(), request),
-                MessageMapper::batchResult);
+                () -> connections().calls().write(RegistryGrpc.getBatchMethod(), request), MessageMapper::batchResult);
     }
 
     // ---- reads ----------------------------------------------------------------------------------------------------

@@ -73,9 +73,7 @@ final class GrpcReads {
 
     /** Looks up instances. {@code atLeader} executes linearizable lookups of the current state. */
     CompletableFuture<LookupResult> lookup(LookupQuery query, Consumer<PendingRead> atLeader) {
-        return loop.call(
-                PendingCalls.Kind.READ,
-                () -> {
+        return loop.call(PendingCalls.Kind.READ, () -> {
             try {
                 checkSelector(query.selector());
             } catch (MusterException e) {
@@ -162,7 +160,9 @@ final class GrpcReads {
         checkSelector(query.selector());
         ListServicesRequest.Builder next = MessageMapper.listServices(query).setPageSize(PAGE_SIZE);
         Function<String, ListServicesResponse> fetch = token -> {
-            ListServicesResponse page = blocking.awaitRead(calls.read(RegistryGrpc.getListServicesMethod(), next.setPageToken(token).build()));
+            ListServicesResponse page = blocking.awaitRead(calls.read(
+                    RegistryGrpc.getListServicesMethod(),
+                    next.setPageToken(token).build()));
             if (next.hasAt() && !page.getNextPageToken().isEmpty()) {
                 next.setAt(MessageMapper.moment(Moment.of(page.getHeader().getRevision())));
             }

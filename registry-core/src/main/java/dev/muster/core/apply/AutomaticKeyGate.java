@@ -25,7 +25,9 @@ final class AutomaticKeyGate {
 
     /** Returns the automatic key of the command; null if it has none, or the feature level does not support such keys. */
     static @Nullable AutomaticKey keyOf(Draft draft) {
-        return draft.base().pastRules().hasAutomaticKeys() ? AutomaticKey.parse(draft.command().getRequestKey()) : null;
+        return draft.base().pastRules().hasAutomaticKeys()
+                ? AutomaticKey.parse(draft.command().getRequestKey())
+                : null;
     }
 
     /** Returns the stored result of the write, or runs the operation and stores its result. */

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.apply;
 
-import dev.muster.core.replay.PastRules;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.SystemMetadata;
 import dev.muster.core.event.EventRecord;
 import dev.muster.core.name.InstanceName;
+import dev.muster.core.replay.PastRules;
 import dev.muster.core.wire.WireWriter;
 import dev.muster.reserved.IncidentType;
 import dev.muster.reserved.ReservedNames;

@@ -99,7 +99,9 @@ final class RequestedInstance {
         Overrides read = instance.getOverrides();
         boolean isShown =
                 (instance.getStatus() == Status.STATUS_DRAINING && read.getMaintenance() && !read.hasDrainedBy())
-                        || (instance.getStatus() == Status.STATUS_DOWN && read.getSuspected() && rules.past().hasSuspicions());
+                        || (instance.getStatus() == Status.STATUS_DOWN
+                                && read.getSuspected()
+                                && rules.past().hasSuspicions());
         Status status =
                 isShown && read.getOwnStatus() != Status.UNRECOGNIZED ? read.getOwnStatus() : instance.getStatus();
         return status == Status.STATUS_UNSPECIFIED ? Status.STATUS_UP : status;

@@ -98,7 +98,7 @@ final class RevisionRenumberer {
     }
 
     private long leaseId(long id) {
-        return id < first ? id : newIds.computeIfAbsent(id, unused -> freeId());
+        return id < first ? id : newIds.computeIfAbsent(id, _ -> freeId());
     }
 
     private long freeId() {

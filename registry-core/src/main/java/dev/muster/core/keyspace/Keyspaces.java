@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.keyspace;
 
-import dev.muster.core.replay.PastRules;
 import dev.muster.core.collect.OrderedMap;
 import dev.muster.core.hash.Fingerprint;
+import dev.muster.core.replay.PastRules;
 import org.jspecify.annotations.Nullable;
 
 /** All keyspaces by name. Immutable, thus thread-safe. */

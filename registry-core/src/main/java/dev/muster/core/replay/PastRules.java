@@ -21,7 +21,8 @@ public record PastRules(int level) {
     public boolean has(Command.OpCase operation) {
         return switch (operation) {
             case SWEEP_LEASES, CHANGE_ACCESS -> level >= 2;
-            case ACQUIRE_LOCK, KEEP_LOCK, RELEASE_LOCK, REVOKE_LOCK, COUNT_DOWN_LOCK, MARK_DOWN, ACKNOWLEDGE_LOSSES -> level >= 4;
+            case ACQUIRE_LOCK, KEEP_LOCK, RELEASE_LOCK, REVOKE_LOCK, COUNT_DOWN_LOCK, MARK_DOWN, ACKNOWLEDGE_LOSSES ->
+                level >= 4;
             case SET_QUOTA, START_MAINTENANCE, END_MAINTENANCE, ADVANCE_MAINTENANCE -> level >= 5;
             case CHANGE_KEYSPACE, SUSPECT_SESSION, CLEAR_SUSPICION, SET_NAMESPACE_QUOTA -> level >= 6;
             default -> true;

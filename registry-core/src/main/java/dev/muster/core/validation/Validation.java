@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.validation;
 
-import dev.muster.core.replay.PastRules;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.MessageOrBuilder;
 import dev.muster.core.Limits;
@@ -11,6 +10,7 @@ import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceValues;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
+import dev.muster.core.replay.PastRules;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Genesis;
 import dev.muster.internal.v1.MarkDown;

@@ -61,7 +61,7 @@ record CheckExplanation(RunningCheckers checkers) {
      */
     private static Optional<String> fault(String declaration, Instance instance) {
         try {
-            var unused = Check.parse(declaration)
+            var _ = Check.parse(declaration)
                     .requireEndpoint(instance.getEndpointsList().stream()
                             .map(Endpoint::getName)
                             .toList());

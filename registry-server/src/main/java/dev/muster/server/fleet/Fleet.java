@@ -107,7 +107,7 @@ public final class Fleet {
             return answer.apply(new VisibleFleet(
                     round.state(), round.state().header(ageMillis), identity, round.inventory(), journal));
         });
-        var unused = turn.whenComplete((round, failure) -> openRequests.release());
+        var _ = turn.whenComplete((round, failure) -> openRequests.release());
         loop.execute(() -> {
             waiting.add(turn);
             // Start the round in a later task, so that requests already queued on the loop share it.
@@ -127,7 +127,7 @@ public final class Fleet {
         keep();
         CompletableFuture<DecodedInstanceCache> read = new CompletableFuture<>();
         then(firstUnread(state), read, first -> readFrom(first, state, read));
-        var unused = read.whenComplete((decoded, failure) -> {
+        var _ = read.whenComplete((decoded, failure) -> {
             if (failure == null) {
                 round.forEach(turn -> turn.complete(new Round(state, decoded)));
                 budget.derived().keep(journal.heapBytes() + decoded.heapBytes());
@@ -219,7 +219,7 @@ public final class Fleet {
 
     /** Runs {@code next} on the loop when {@code step} completes. A failure of either fails {@code read}. */
     private <T> void then(CompletableFuture<T> step, CompletableFuture<DecodedInstanceCache> read, Consumer<T> next) {
-        var unused = step.thenAcceptAsync(next, loop).whenComplete((nothing, failure) -> {
+        var _ = step.thenAcceptAsync(next, loop).whenComplete((nothing, failure) -> {
             if (failure != null) {
                 loop.execute(() -> read.completeExceptionally(failure));
             }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.founding;
 
-import dev.muster.reserved.FeatureLevels;
 import dev.muster.core.Limits;
 import dev.muster.internal.v1.IdentifyRequest;
 import dev.muster.internal.v1.IdentifyResponse;
 import dev.muster.internal.v1.JoinRequest;
+import dev.muster.reserved.FeatureLevels;
 import dev.muster.server.replica.Failures;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.ReplicaException;

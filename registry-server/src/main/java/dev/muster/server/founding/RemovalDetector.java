@@ -55,7 +55,7 @@ public final class RemovalDetector {
                 .map(Peer::clientAddress)
                 .distinct()
                 .forEach(address -> {
-                    var unused = discovery.identify(address, request).thenAccept(this::examine);
+                    var _ = discovery.identify(address, request).thenAccept(this::examine);
                 });
     }
 

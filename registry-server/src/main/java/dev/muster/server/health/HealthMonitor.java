@@ -245,7 +245,7 @@ public final class HealthMonitor implements AutoCloseable {
     }
 
     private void propose(SetQuota quota) {
-        var unused = node.replica.submit(Command.newBuilder()
+        var _ = node.replica.submit(Command.newBuilder()
                 .setStamp(Stamp.newBuilder().setNode(node.replica.node()))
                 .setSetQuota(quota)
                 .build());
@@ -319,7 +319,7 @@ public final class HealthMonitor implements AutoCloseable {
                 end(e.getMessage() + "; " + reason);
                 return;
             }
-            var unused = node.reports
+            var _ = node.reports
                     .send(reason)
                     .orTimeout(LAST_REPORT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .whenComplete((sent, timeout) ->

@@ -48,7 +48,8 @@ public final class NodeHealth {
         if (!member) {
             return Optional.of("it is not a member yet");
         }
-        return replica.belowFloor().or(replica::notReady)
+        return replica.belowFloor()
+                .or(replica::notReady)
                 .or(() ->
                         replica.state().clusterId().isEmpty() ? Optional.of("it has no state yet") : Optional.empty());
     }

@@ -67,7 +67,7 @@ public final class NodeReports {
      * Writes the text to the log of this node now, and to the event log of the cluster as soon as a leader accepts it.
      */
     public void add(String text) {
-        var unused = send(text);
+        var _ = send(text);
     }
 
     /** Like {@link #add}. The future completes when a leader has committed the report, which may never happen. */
@@ -157,7 +157,7 @@ public final class NodeReports {
     }
 
     private void complete(CompletableFuture<Void> sent, Report report) {
-        var unused = sent.whenComplete((done, failure) -> {
+        var _ = sent.whenComplete((done, failure) -> {
             synchronized (this) {
                 sending = false;
                 if (failure == null) {

@@ -174,7 +174,7 @@ final class PeerMonitor {
 
     private void observeRaftPort(Peer peer) {
         Observations seen = observations(peer);
-        var unused = raftPings.apply(peer).whenComplete((reply, failure) -> seen.answersPings = failure == null);
+        var _ = raftPings.apply(peer).whenComplete((reply, failure) -> seen.answersPings = failure == null);
     }
 
     /** The problems of members that answer, one sentence each. */

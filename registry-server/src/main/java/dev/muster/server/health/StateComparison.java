@@ -84,7 +84,7 @@ final class StateComparison {
                 .map(member -> node.fetchStateHashes(member).handle((answer, failure) -> memberHashes(member, answer)))
                 .toList();
         running = true;
-        var unused = CompletableFuture.allOf(requests.toArray(CompletableFuture[]::new))
+        var _ = CompletableFuture.allOf(requests.toArray(CompletableFuture[]::new))
                 .thenRunAsync(
                         () -> {
                             running = false;

@@ -55,7 +55,7 @@ final class Backfill {
         if (!requesting && gap != null) {
             requesting = true;
             long oldestMillis = nowMillis - retention.age().toMillis();
-            var unused = remote.read(epoch, gap, false)
+            var _ = remote.read(epoch, gap, false)
                     .thenAcceptAsync(answer -> handleAnswer(gap, answer, oldestMillis), loop);
         }
     }

@@ -62,7 +62,7 @@ final class EventPage {
         SequenceRange range = backwards
                 ? new SequenceRange(Math.max(1, next - EventReader.CHUNK_EVENTS + 1), next)
                 : new SequenceRange(next, local.newest());
-        var unused = reader.read(range, backwards).whenComplete(this::handleChunk);
+        var _ = reader.read(range, backwards).whenComplete(this::handleChunk);
     }
 
     private void handleChunk(@Nullable List<Event> events, @Nullable Throwable failure) {

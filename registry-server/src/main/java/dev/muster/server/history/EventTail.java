@@ -101,7 +101,7 @@ public final class EventTail {
             return;
         }
         reading = true;
-        var unused = read().whenCompleteAsync(this::handleChunk, loop);
+        var _ = read().whenCompleteAsync(this::handleChunk, loop);
     }
 
     /**

@@ -66,7 +66,7 @@ final class Rewind {
             return;
         }
         SequenceRange range = new SequenceRange(Math.max(1, next - EventReader.CHUNK_EVENTS + 1), next);
-        var unused = reader.read(range, true).whenCompleteAsync(this::handleChunk, loop);
+        var _ = reader.read(range, true).whenCompleteAsync(this::handleChunk, loop);
     }
 
     private void handleChunk(@Nullable List<Event> events, @Nullable Throwable failure) {

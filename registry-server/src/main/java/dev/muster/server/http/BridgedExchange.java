@@ -37,7 +37,7 @@ final class BridgedExchange implements BridgeRequest {
         BridgeRequest request = new BridgedExchange(exchange, clients);
         CompletableFuture<BridgeResponse> answer = start(bridge, request);
         exchange.whenCancelled(() -> answer.cancel(false));
-        var unused = answer.whenComplete((response, failure) -> {
+        var _ = answer.whenComplete((response, failure) -> {
             if (failure == null) {
                 exchange.respond(response(response));
             } else if (!answer.isCancelled()) {

@@ -195,7 +195,7 @@ final class ChunkedResponseSender {
                 steps++;
                 isStepping = true;
                 CompletableFuture<Optional<Chunker.Chunk>> step = renderer.render(chunker::step);
-                var unused = step.whenCompleteAsync((chunk, failure) -> onStep(step, failure), port);
+                var _ = step.whenCompleteAsync((chunk, failure) -> onStep(step, failure), port);
             }
         }
 

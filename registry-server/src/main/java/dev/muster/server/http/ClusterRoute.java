@@ -60,14 +60,13 @@ final class ClusterRoute implements Router.Handler {
                         .orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                         .handle((answer, failure) -> node(member, answer, failure)))
                 .toList();
-        var unused = CompletableFuture.allOf(nodes.toArray(CompletableFuture[]::new))
-                .thenRun(() -> {
-                    JsonArray all = new JsonArray();
-                    nodes.forEach(node -> all.add(node.join()));
-                    JsonObject cluster = new JsonObject();
-                    cluster.add("nodes", all);
-                    exchange.respond(Response.json(cluster.toString()));
-                });
+        var _ = CompletableFuture.allOf(nodes.toArray(CompletableFuture[]::new)).thenRun(() -> {
+            JsonArray all = new JsonArray();
+            nodes.forEach(node -> all.add(node.join()));
+            JsonObject cluster = new JsonObject();
+            cluster.add("nodes", all);
+            exchange.respond(Response.json(cluster.toString()));
+        });
     }
 
     private static JsonObject node(Member member, @Nullable StatusResponse answer, @Nullable Throwable failure) {

@@ -287,7 +287,7 @@ public final class Exchange {
             }
         }
         HttpUtil.setKeepAlive(head.headers(), version, keepAlive);
-        var unused = channel.writeAndFlush(head);
+        var _ = channel.writeAndFlush(head);
     }
 
     /** Sends a short part of a streaming response. {@code whenSent} runs when the next one can be sent without being queued. */

@@ -100,7 +100,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                 ? MemoryBudget.Share.NONE
                 : transfers.budget().holders().add(bytes, () -> {
                     transfers.budget().shortages().onEviction(context.channel().remoteAddress());
-                    var unused = context.close();
+                    var _ = context.close();
                 });
     }
 
@@ -142,12 +142,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     private static void closeLater(ChannelHandlerContext context) {
         if (context.channel() instanceof DuplexChannel connection) {
-            var unused = connection.shutdownOutput();
+            var _ = connection.shutdownOutput();
         }
         Runnable close = () -> {
-            var unused = context.close();
+            var _ = context.close();
         };
-        var unused = context.executor().schedule(close, DISCARD_SECONDS, TimeUnit.SECONDS);
+        var _ = context.executor().schedule(close, DISCARD_SECONDS, TimeUnit.SECONDS);
     }
 
     private void finished(ChannelHandlerContext context) {
@@ -188,6 +188,6 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         LOG.debug("an HTTP connection has failed", cause);
         transfers.budget().shortages().onFailure(cause);
-        var unused = context.close();
+        var _ = context.close();
     }
 }

@@ -79,7 +79,7 @@ final class MonitoringRoutes {
             List<String> comments = hasSelector ? List.of("The selector is not applied: " + NO_SELECTOR) : List.of();
             CompletableFuture<ServicesPage.Content> count = census.apply(identity);
             exchange.whenCancelled(() -> count.cancel(false));
-            var unused = count.whenComplete((counted, failure) -> {
+            var _ = count.whenComplete((counted, failure) -> {
                 if (failure == null) {
                     exchange.respond(new Response(
                             HttpResponseStatus.OK,
@@ -102,7 +102,7 @@ final class MonitoringRoutes {
             CompletableFuture<MetricsPage.Page> next = scrapes.next(MetricsFormat.accepted(
                     exchange.header(HttpHeaderNames.ACCEPT).orElse("")));
             exchange.whenCancelled(() -> next.cancel(false));
-            var unused = next.whenComplete((page, failure) -> {
+            var _ = next.whenComplete((page, failure) -> {
                 if (failure == null) {
                     exchange.respondAlways(response(page));
                 } else {

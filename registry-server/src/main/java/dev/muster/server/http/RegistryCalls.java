@@ -50,7 +50,7 @@ final class RegistryCalls {
     }
 
     private static <R> void respond(CompletableFuture<R> answer, Exchange exchange, Consumer<R> onResponse) {
-        var unused = answer.whenComplete((response, failure) -> {
+        var _ = answer.whenComplete((response, failure) -> {
             if (failure != null) {
                 exchange.respond(ErrorBody.of(error(exchange, failure)));
                 return;

@@ -27,7 +27,7 @@ final class RequestTimeout extends ChannelInboundHandlerAdapter {
     void awaitRequest(ChannelHandlerContext context) {
         idle = true;
         start(context, IDLE_TIMEOUT, () -> {
-            var unused = context.close();
+            var _ = context.close();
         });
     }
 

@@ -58,6 +58,6 @@ final class ResponseWriter {
     }
 
     void close() {
-        var unused = channel.close();
+        var _ = channel.close();
     }
 }

@@ -38,7 +38,7 @@ final class ScrapeCoalescer {
 
     private MetricsPage.Page render(MetricsFormat format) {
         synchronized (this) {
-            var unused = waiting.remove(format);
+            var _ = waiting.remove(format);
         }
         return metrics.render(format);
     }

@@ -57,7 +57,7 @@ final class ServiceRoute implements Router.Handler {
         } else if (from.getRevision() == 0) {
             lookup(exchange, request, 0);
         } else {
-            var unused = LongPoll.await(calls, exchange, request, from, wait.orElse(DEFAULT_WAIT))
+            var _ = LongPoll.await(calls, exchange, request, from, wait.orElse(DEFAULT_WAIT))
                     .whenComplete((revision, failure) -> {
                         if (failure == null) {
                             lookup(exchange, request, revision);

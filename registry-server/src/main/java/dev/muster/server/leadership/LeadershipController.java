@@ -115,7 +115,7 @@ public final class LeadershipController {
 
     private void act(long term, Decision decision) {
         if (decision instanceof Decision.Transfer transfer) {
-            var unused = transfer(term, transfer).exceptionally(failure -> {
+            var _ = transfer(term, transfer).exceptionally(failure -> {
                 if (leads(term)) {
                     reportStay(transfer.description(), "the transfer has failed: " + rootMessage(failure));
                 }

@@ -103,7 +103,7 @@ public final class ConsulTtlCheckMonitor implements ReplicaListener {
             return;
         }
         long askedIn = term;
-        var unused = replica.answeringMembers()
+        var _ = replica.answeringMembers()
                 .whenComplete((answering, failure) -> loop.execute(() -> {
                     asking = false;
                     if (failure != null || askedIn != term || !answering.containsAll(replica.members())) {
@@ -149,7 +149,7 @@ public final class ConsulTtlCheckMonitor implements ReplicaListener {
                         .setModifyRevision(instance.record().modifyRevision())
                         .setTtlMillis(instance.entry().check().ttlMillis()))
                 .build();
-        var unused = replica.submit(command).whenComplete((result, failure) -> loop.execute(() -> pending--));
+        var _ = replica.submit(command).whenComplete((result, failure) -> loop.execute(() -> pending--));
         pending++;
     }
 }

@@ -114,7 +114,7 @@ public final class CrashDetector implements ReplicaListener {
             client.generation = Math.max(client.generation, hello.getGeneration());
             client.wantsDetection = hello.getCrashDetection();
             client.streams++;
-            var unused = end.thenRunAsync(() -> client.streams--, loop);
+            var _ = end.thenRunAsync(() -> client.streams--, loop);
             missing.remove(session);
             clearConnected();
         });
@@ -145,7 +145,7 @@ public final class CrashDetector implements ReplicaListener {
             boolean isOnTime = platform.nanos() - latest <= 0;
             // The hello message of a reconnecting client waits for a read barrier. Wait for one here too, so that the
             // grace period does not end while such a message is still waiting.
-            var unused = replica.linearize()
+            var _ = replica.linearize()
                     .whenCompleteAsync(
                             (nothing, failure) -> endGrace(evidence, client, isOnTime && failure == null), loop);
         });
@@ -161,7 +161,7 @@ public final class CrashDetector implements ReplicaListener {
                     .setSession(evidence.getSession())
                     .setGraceMillis(Math.toIntExact(client.grace.toMillis()));
             if (!Registry.apply(replica.state(), suspect.build()).events().isEmpty()) {
-                var unused = replica.submit(suspect.build());
+                var _ = replica.submit(suspect.build());
             }
         }
         // Check again after another grace period: a service that cannot spare the instance now may be able to later.
@@ -186,7 +186,7 @@ public final class CrashDetector implements ReplicaListener {
     }
 
     private void clear(long session, Client client) {
-        var unused = replica.submit(newCommand()
+        var _ = replica.submit(newCommand()
                         .setClearSuspicion(ClearSuspicion.newBuilder().setSession(session))
                         .build())
                 .whenCompleteAsync(

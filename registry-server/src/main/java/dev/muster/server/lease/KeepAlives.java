@@ -88,7 +88,7 @@ public final class KeepAlives {
             calls.add(call);
         }
         try {
-            var unused = replica.confirmLeadership()
+            var _ = replica.confirmLeadership()
                     .whenComplete((nothing, failure) -> loop.execute(() -> batchConfirmed(calls, failure)));
         } catch (RuntimeException | Error failure) {
             calls.forEach(call -> call.reply().completeExceptionally(failure));

@@ -286,7 +286,7 @@ public final class LeaseReaper implements ReplicaListener {
         if (replica.state().sessions().size() >= SessionReconnectTracker.FLEET
                 && now - lastMemberCheck >= MEMBER_CHECK_INTERVAL.toNanos()) {
             lastMemberCheck = now;
-            var unused = replica.answeringMembers()
+            var _ = replica.answeringMembers()
                     .thenAcceptAsync(
                             members ->
                                     storm.onAnswering(members, replica.state().sessions(), loop.nanos()),
@@ -317,7 +317,7 @@ public final class LeaseReaper implements ReplicaListener {
         long submittedIn = term;
         command.setStamp(
                 Stamp.newBuilder().setTerm(term).setNode(replica.node()).setPrincipal(replica.node()));
-        var unused = replica.submit(command.build())
+        var _ = replica.submit(command.build())
                 .whenComplete((result, failure) -> loop.execute(() -> completed(submittedIn, leases, result, failure)));
     }
 

@@ -91,7 +91,7 @@ public final class Sweeper implements ReplicaListener {
                 .setNode(replica.node())
                 .setPrincipal(replica.node());
         long start = loop.nanos();
-        var unused = replica.submit(command.setStamp(stamp).build())
+        var _ = replica.submit(command.setStamp(stamp).build())
                 .whenComplete((result, failure) -> loop.execute(() -> {
                     if (failure == null && !result.hasError()) {
                         long pause = Math.min((loop.nanos() - start) / COMMAND_TO_PAUSE, INTERVAL.toNanos());

@@ -69,11 +69,7 @@ final class LockQueue {
      *     while contenders wait for a holder that took the lock without this queue, because such a holder also releases it
      *     without the queue.
      */
-    LockQueue(
-            String name,
-            TermCommandSubmitter log,
-            EventLoop loop,
-            BiConsumer<LockQueue, Boolean> attend) {
+    LockQueue(String name, TermCommandSubmitter log, EventLoop loop, BiConsumer<LockQueue, Boolean> attend) {
         this.name = name;
         this.log = log;
         this.loop = loop;

@@ -94,7 +94,7 @@ public final class LockTable implements ReplicaListener {
         }
         CompletableFuture<AcquireLockResponse> answer =
                 call(request.getName(), withContender(request), stamp, this::acquireUnlessReleased);
-        var unused = answer.whenComplete((granted, failure) -> waitingCalls.decrementAndGet());
+        var _ = answer.whenComplete((granted, failure) -> waitingCalls.decrementAndGet());
         return answer;
     }
 

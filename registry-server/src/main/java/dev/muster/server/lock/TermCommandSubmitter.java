@@ -75,7 +75,7 @@ final class TermCommandSubmitter {
     void submit(List<Command.Builder> commands, Consumer<List<Result>> onSettled) {
         List<CompletableFuture<CommandResult>> outcomes =
                 replica.submitAll(commands.stream().map(this::inThisTerm).toList());
-        var unused = CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new))
+        var _ = CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new))
                 .whenCompleteAsync(
                         (nothing, failure) -> settle(
                                 outcomes.stream()
@@ -115,7 +115,7 @@ final class TermCommandSubmitter {
             task.run();
             return;
         }
-        var unused = replica.submit(inThisTerm(command().setBarrier(Barrier.getDefaultInstance())))
+        var _ = replica.submit(inThisTerm(command().setBarrier(Barrier.getDefaultInstance())))
                 .whenCompleteAsync(
                         (result, failure) -> {
                             if (failure == null) {
@@ -129,7 +129,7 @@ final class TermCommandSubmitter {
 
     /** Answers a call that has caused no command. {@code answer} runs on the event loop, and may throw the error of the call. */
     <R> void answerWhenConfirmed(LockCall<?, R> call, Supplier<R> answer) {
-        var unused = replica.confirmLeadership()
+        var _ = replica.confirmLeadership()
                 .thenApplyAsync(
                         nothing -> {
                             if (!isCurrent()) {

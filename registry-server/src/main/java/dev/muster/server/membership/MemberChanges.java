@@ -108,7 +108,7 @@ public final class MemberChanges {
         if (running != null) {
             return running.copy();
         }
-        var unused = checkQuorum(newcomer, leaving, members)
+        var _ = checkQuorum(newcomer, leaving, members)
                 .thenCompose(answering -> {
                     refuseSecondProcess(sameName, answering);
                     return replica.changeMembers(members, membersAfter(members, leaving, newcomer));
@@ -197,7 +197,7 @@ public final class MemberChanges {
 
     /** Writes the change to the event log. A failure has no effect: the change is already committed. */
     private void report(String change) {
-        var unused = replica.submit(Command.newBuilder()
+        var _ = replica.submit(Command.newBuilder()
                 .setNodeReport(NodeReport.newBuilder()
                         .setNode(replica.node())
                         .setText("MEMBERS: " + change + "; the members are " + QuorumRule.names(replica.members())))

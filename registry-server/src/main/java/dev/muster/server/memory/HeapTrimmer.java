@@ -64,7 +64,7 @@ public final class HeapTrimmer {
         G1Heap.open().ifPresent(heap -> {
             EventLoop loop = new ThreadEventLoop(
                     "heap-trimmer", (name, failure) -> LOG.warn("the heap could not be trimmed", failure));
-            var unused = new HeapTrimmer(heap, loop);
+            var _ = new HeapTrimmer(heap, loop);
         });
     }
 

@@ -86,8 +86,7 @@ public final class LeaderLink implements Freshness.LeaderConfirm, ReplicaListene
      */
     public void prepareFor(String address) {
         ChannelPool.Lease lease = take(address);
-        var unused =
-                new ClientPortTester(connector).on(lease.channel()).whenComplete((outcome, failure) -> lease.close());
+        var _ = new ClientPortTester(connector).on(lease.channel()).whenComplete((outcome, failure) -> lease.close());
     }
 
     /** Returns the deadline for a call on one of the channels. */
@@ -156,7 +155,7 @@ public final class LeaderLink implements Freshness.LeaderConfirm, ReplicaListene
     private CompletableFuture<Freshness.Point> ask(String address) {
         ChannelPool.Lease lease = take(barriers, address);
         CompletableFuture<Freshness.Point> point = new CompletableFuture<>();
-        var unused = point.whenComplete((answer, failure) -> lease.close());
+        var _ = point.whenComplete((answer, failure) -> lease.close());
         ClusterGrpc.newStub(lease.channel())
                 .withDeadline(deadlineAfter(CONFIRM_TIMEOUT))
                 .confirm(ConfirmRequest.getDefaultInstance(), new StreamObserver<>() {

@@ -61,7 +61,7 @@ public final class LeaderLocator implements ReplicaListener {
         CompletableFuture<Leadership> known = new CompletableFuture<>();
         long wait = waits.incrementAndGet();
         waiting.put(wait, known);
-        var unused = known.whenComplete((leadership, failure) -> waiting.remove(wait));
+        var _ = known.whenComplete((leadership, failure) -> waiting.remove(wait));
         if (isKnown()) {
             known.complete(now());
         }

@@ -213,7 +213,7 @@ public final class PeerCalls implements PeerDiscovery, EventPeers, AutoCloseable
         // The node may be up again: do not wait for the backoff after earlier failures.
         pool.resetBackoff();
         ChannelPool.Lease lease = pool.take();
-        var unused = future.whenComplete((answer, failure) -> lease.close());
+        var _ = future.whenComplete((answer, failure) -> lease.close());
         start.accept(lease.channel(), new StreamObserver<>() {
             @Override
             public void onNext(T answer) {

@@ -99,7 +99,7 @@ public final class UnreachableLeaderDetector implements ReplicaListener {
             creditsFrom = now + TIME_TO_RECOVER.toNanos();
         }
         if (ticksOfComplaints++ % CENSUS_TICKS == 0) {
-            var unused = replica.answeringMembers().thenAccept(members -> answering = members);
+            var _ = replica.answeringMembers().thenAccept(members -> answering = members);
         }
         problem = lacksMajority(any -> true) ? Optional.of(describe(leadership, isOverloaded)) : Optional.empty();
         replica.observe(StepDownReason.UNREACHABLE_PORT, problem.map(text -> evidence(text, now)));

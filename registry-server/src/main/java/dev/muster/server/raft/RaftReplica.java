@@ -218,7 +218,7 @@ public final class RaftReplica implements Replica {
 
     /** Submits a command without effect, because only commands advance the clock of the registry. */
     private void advanceClock() {
-        var unused = submit(Command.newBuilder()
+        var _ = submit(Command.newBuilder()
                         .setBarrier(Barrier.getDefaultInstance())
                         .build())
                 .exceptionally(notLeader -> Result.getDefaultInstance());

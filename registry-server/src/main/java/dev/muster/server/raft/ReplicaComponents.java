@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft;
 
-import org.apache.ratis.protocol.RaftPeer;
-import dev.muster.server.raft.election.FloorVoters;
 import dev.muster.server.leadership.LeadershipController;
 import dev.muster.server.leadership.StepDownReason;
 import dev.muster.server.memory.HeapShortage;
@@ -15,6 +13,7 @@ import dev.muster.server.raft.config.RaftGroupConfig;
 import dev.muster.server.raft.config.RaftOptions;
 import dev.muster.server.raft.election.Candidacy;
 import dev.muster.server.raft.election.ElectionTurns;
+import dev.muster.server.raft.election.FloorVoters;
 import dev.muster.server.raft.election.LeaderLivenessProbe;
 import dev.muster.server.raft.election.PeerObservationExchange;
 import dev.muster.server.raft.election.SilentLeaderDetector;
@@ -68,6 +67,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -275,15 +275,14 @@ final class ReplicaComponents {
                         damagedCopies,
                         commits,
                         this::abstains,
- this::mayAskForVote)))
+                        this::mayAskForVote)))
                 // RECOVER keeps the existing data. The default option of Ratis formats the storage.
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
     }
 
     private LeaderLivenessProbe createLeaderProbe() {
-        PeerObservationExchange views = new PeerObservationExchange(
-                division, port(), pings, members);
+        PeerObservationExchange views = new PeerObservationExchange(division, port(), pings, members);
         SilentLeaderDetector silence = new SilentLeaderDetector(
                 HeartbeatTimes.of(options.electionTimeoutMin()), timeouts, failoverTimings, views, System::nanoTime);
         views.serve(silence, timeouts.congestion(), turns, controller::onAskedToAbstain, listeners);

@@ -122,7 +122,7 @@ public final class Freshness {
 
     private void start(CompletableFuture<Point> round) {
         long started = nanos.getAsLong();
-        var unused = confirmAtLeader().whenComplete((point, failure) -> {
+        var _ = confirmAtLeader().whenComplete((point, failure) -> {
             CompletableFuture<Point> next;
             synchronized (lock) {
                 next = nextRound;
@@ -135,7 +135,7 @@ public final class Freshness {
             if (failure != null) {
                 round.completeExceptionally(failure);
             } else {
-                var unusedBarrier = awaitApplied(point).thenRun(() -> remember(started, point.revision()));
+                var _ = awaitApplied(point).thenRun(() -> remember(started, point.revision()));
                 round.complete(point);
             }
         });

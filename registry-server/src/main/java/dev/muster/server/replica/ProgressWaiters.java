@@ -35,7 +35,7 @@ public final class ProgressWaiters {
             lowest = waiters.element().target;
         }
         // A cancelled or timed-out waiter is removed.
-        var unused = waiter.done.whenComplete((reached, failure) -> {
+        var _ = waiter.done.whenComplete((reached, failure) -> {
             if (failure != null) {
                 remove(waiter);
             }

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.replica;
 
-import dev.muster.reserved.FeatureLevels;
 import dev.muster.core.RegistryState;
 import dev.muster.core.apply.CommandResult;
 import dev.muster.core.validation.Validation;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.PortComplaint;
 import dev.muster.internal.v1.RestartNotice;
+import dev.muster.reserved.FeatureLevels;
 import dev.muster.server.leadership.Evidence;
 import dev.muster.server.leadership.Fitness;
 import dev.muster.server.leadership.StepDownReason;

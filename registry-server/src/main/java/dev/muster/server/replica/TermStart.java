@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.replica;
 
-import java.util.Optional;
-import dev.muster.internal.v1.SetQuota;
-import dev.muster.internal.v1.RaiseFeatureLevel;
-import dev.muster.core.replay.PastRules;
-import dev.muster.reserved.FeatureLevels;
 import dev.muster.core.RegistryState;
+import dev.muster.core.replay.PastRules;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Genesis;
+import dev.muster.internal.v1.RaiseFeatureLevel;
+import dev.muster.internal.v1.SetQuota;
 import dev.muster.internal.v1.Stamp;
 import dev.muster.internal.v1.TermStarted;
+import dev.muster.reserved.FeatureLevels;
+import java.util.Optional;
 
 /** Creates the commands that a leader applies before it serves. In a new or restored cluster the first one also begins the epoch. Stateless. */
 public final class TermStart {
@@ -40,12 +40,16 @@ public final class TermStart {
      * {@link FeatureLevels#FLOOR} is raised to that level, and then gets the quota that lower levels lack.
      */
     public static Optional<Command> next(String node, Genesis genesis, RegistryState state) {
-        Command.Builder command = Command.newBuilder().setStamp(Stamp.newBuilder().setNode(node));
+        Command.Builder command =
+                Command.newBuilder().setStamp(Stamp.newBuilder().setNode(node));
         if (state.featureLevel() < FeatureLevels.FLOOR) {
-            return Optional.of(command.setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(FeatureLevels.FLOOR)).build());
+            return Optional.of(
+                    command.setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(FeatureLevels.FLOOR))
+                            .build());
         }
         return state.quota().isNone() && genesis.getQuotaBytes() > 0
-                ? Optional.of(command.setSetQuota(SetQuota.newBuilder().setBytes(genesis.getQuotaBytes())).build())
+                ? Optional.of(command.setSetQuota(SetQuota.newBuilder().setBytes(genesis.getQuotaBytes()))
+                        .build())
                 : Optional.empty();
     }
 
@@ -61,6 +65,7 @@ public final class TermStart {
                     .clearOperatorCertificate()
                     .clearQuotaBytes();
         }
-        return (PastRules.at(fitted.getFeatureLevel()).hasSafeRestores() ? fitted : fitted.clearLockPauseMillis()).build();
+        return (PastRules.at(fitted.getFeatureLevel()).hasSafeRestores() ? fitted : fitted.clearLockPauseMillis())
+                .build();
     }
 }

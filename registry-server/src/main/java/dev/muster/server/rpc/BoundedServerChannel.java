@@ -83,7 +83,7 @@ public final class BoundedServerChannel extends NioServerSocketChannel {
         try {
             // Uses schedule() instead of execute(): a scheduled task runs only after the connection's thread has read
             // from its connections again.
-            var unused = connection.eventLoop().schedule(() -> report(onStarted), 0, TimeUnit.NANOSECONDS);
+            var _ = connection.eventLoop().schedule(() -> report(onStarted), 0, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException portCloses) {
             // The port is closing, so no further connection has to be started.
         }

@@ -87,7 +87,7 @@ final class ConnectionCloseObserver extends ChannelDuplexHandler {
     @Override
     public void close(ChannelHandlerContext context, ChannelPromise promise) {
         record(Origin.OTHER);
-        var unused = context.close(promise);
+        var _ = context.close(promise);
     }
 
     @Override

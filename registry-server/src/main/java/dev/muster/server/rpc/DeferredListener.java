@@ -73,7 +73,7 @@ final class DeferredListener<ReqT> extends ServerCall.Listener<ReqT> {
      */
     @Override
     public void onComplete() {
-        var unused = resumed.thenAccept(ServerCall.Listener::onComplete);
+        var _ = resumed.thenAccept(ServerCall.Listener::onComplete);
     }
 
     @Override

@@ -81,7 +81,7 @@ public final class DisconnectReporter implements ServerInterceptor {
         if (leadership.leads()) {
             detector.onDisconnect(report);
         } else if (!leadership.leaderAddress().isEmpty() && unanswered.tryAcquire()) {
-            var unused = peers.apply(leadership.leaderAddress(), report)
+            var _ = peers.apply(leadership.leaderAddress(), report)
                     .whenComplete((answer, failure) -> unanswered.release());
         }
     }

@@ -18,7 +18,8 @@ record FloorInterceptor(Replica replica) implements ServerInterceptor {
     private static final String STATUS = ClusterGrpc.getStatusMethod().getFullMethodName();
 
     @Override
-    public <Q, R> ServerCall.Listener<Q> interceptCall(ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         Optional<String> reason = replica.belowFloor();
         if (reason.isEmpty() || call.getMethodDescriptor().getFullMethodName().equals(STATUS)) {
             return next.startCall(call, headers);

@@ -71,7 +71,7 @@ final class Forwarder implements ServerInterceptor, ReplicaListener {
         }
         DeferredListener<ReqT> deferred = new DeferredListener<>();
         Runnable resume = Context.current().wrap(() -> resume(deferred, call, headers, next));
-        var unused = leader.await().thenRun(() -> platform.executor().execute(resume));
+        var _ = leader.await().thenRun(() -> platform.executor().execute(resume));
         return deferred;
     }
 

@@ -132,7 +132,7 @@ public final class LocalCalls implements AutoCloseable {
             return CompletableFuture.failedFuture(ErrorStatus.of(budget.requestRefusal(bytes)));
         }
         CompletableFuture<R> result = new CompletableFuture<>();
-        var unused = result.whenComplete((response, failure) -> {
+        var _ = result.whenComplete((response, failure) -> {
             share.close();
             if (result.isCancelled()) {
                 call.cancel("the client has gone", null);

@@ -125,7 +125,7 @@ final class NettyPlatform implements Platform, AutoCloseable {
         }
         var timer = thread.schedule(
                 () -> future.completeExceptionally(new TimeoutException()), timeout.toNanos(), TimeUnit.NANOSECONDS);
-        var unused = future.whenComplete((result, failure) -> timer.cancel(false));
+        var _ = future.whenComplete((result, failure) -> timer.cancel(false));
         return future;
     }
 

@@ -223,7 +223,7 @@ final class ReceiveBufferLimiter extends ServerStreamTracer.Factory implements S
             if (!hasTimer) {
                 // Measures again by timer, because handlers can consume messages without further data arriving.
                 hasTimer = true;
-                var unused = channel.eventLoop().schedule(this::measureAgain, REMEASURE_MILLIS, TimeUnit.MILLISECONDS);
+                var _ = channel.eventLoop().schedule(this::measureAgain, REMEASURE_MILLIS, TimeUnit.MILLISECONDS);
             }
         }
 

@@ -210,8 +210,8 @@ public final class RpcServer implements AutoCloseable {
         }
         localCalls.close();
         platform.close();
-        var unusedAcceptor = acceptor.shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS);
-        var unusedConnections = connections.shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = acceptor.shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = connections.shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private boolean admit(Channel connection) {

@@ -137,7 +137,7 @@ public final class StandbyCheck {
      */
     public void repeat(Replica started, Runnable stopServing, Consumer<String> end) {
         replica = started;
-        var unused = succession.found().thenAccept(finding -> loop.execute(() -> leave(finding, stopServing, end)));
+        var _ = succession.found().thenAccept(finding -> loop.execute(() -> leave(finding, stopServing, end)));
         if (standby.isConfigured()) {
             // Checks again at once: during its startup, this node may have been too slow to get the answer of the
             // standby site in time.
@@ -150,12 +150,12 @@ public final class StandbyCheck {
         try {
             stopServing.run();
         } finally {
-            var unused = tellMembers(finding, LAST_CALLS_TIMEOUT).thenAccept(end);
+            var _ = tellMembers(finding, LAST_CALLS_TIMEOUT).thenAccept(end);
         }
     }
 
     private void check() {
-        var unused = standby.ask(INTERVAL).thenAcceptAsync(this::judge, loop);
+        var _ = standby.ask(INTERVAL).thenAcceptAsync(this::judge, loop);
     }
 
     /** Returns what an operator should know about the standby site. */
@@ -235,7 +235,7 @@ public final class StandbyCheck {
 
     private void exchange(
             Predicate<List<IdentifyResponse>> enough, long endNanos, CompletableFuture<List<IdentifyResponse>> result) {
-        var unused = succession
+        var _ = succession
                 .exchange(others())
                 .thenAcceptAsync(
                         answers -> {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.storage;
 
-import dev.muster.reserved.FeatureLevels;
 import dev.muster.files.DurableFile;
+import dev.muster.reserved.FeatureLevels;
 import dev.muster.server.storage.StorageException.Kind;
 import java.io.IOException;
 import java.io.InputStream;

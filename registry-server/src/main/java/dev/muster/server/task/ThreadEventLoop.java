@@ -39,7 +39,7 @@ public final class ThreadEventLoop implements EventLoop {
 
     @Override
     public void schedule(Duration delay, Runnable task) {
-        var unused = executor.schedule(new GuardedTask(name, failures, task), delay.toNanos(), TimeUnit.NANOSECONDS);
+        var _ = executor.schedule(new GuardedTask(name, failures, task), delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     @Override

@@ -133,7 +133,7 @@ public final class CertificateGuard extends ChannelInboundHandlerAdapter {
             port.log().onExpiry(client, certificate);
             // Closes below the TLS handler, because Java clients take any TLS error as proof that a request was not
             // sent.
-            var unused = context.pipeline().context(SslHandler.class).close();
+            var _ = context.pipeline().context(SslHandler.class).close();
         } else if (!isDraining) {
             isDraining = true;
             drain.run();

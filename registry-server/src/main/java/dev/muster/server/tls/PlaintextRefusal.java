@@ -40,7 +40,7 @@ final class PlaintextRefusal implements ProtocolNegotiator {
         @Override
         public void handlerAdded(ChannelHandlerContext context) {
             context.writeAndFlush(Unpooled.wrappedBuffer(ALERT)).addListener(sent -> {
-                var unused = ((DuplexChannel) context.channel()).shutdownOutput();
+                var _ = ((DuplexChannel) context.channel()).shutdownOutput();
             });
         }
 

@@ -52,7 +52,7 @@ final class TlsOrPlaintext implements ProtocolNegotiator {
     private void addGuard(ChannelPipeline pipeline) {
         // The handler of gRPC answers a close with GOAWAY, and lets the running calls finish.
         CertificateGuard guard = new CertificateGuard(port, () -> {
-            var unused = pipeline.close();
+            var _ = pipeline.close();
         });
         pipeline.addAfter(pipeline.context(SslHandler.class).name(), null, guard);
     }

@@ -295,7 +295,7 @@ public final class WatchHub implements ReplicaListener {
         }
         runRound();
         services.values().forEach(WatchedService::clearCaches);
-        var unused = freshness.linearize();
+        var _ = freshness.linearize();
         loop.schedule(BARRIER_WAIT, this::sendProgress);
     }
 

@@ -75,7 +75,7 @@ final class OperatingManualTest {
     /** A parser describes the valid values when it refuses a text. */
     private static String expected(SettingKey<?> key) {
         try {
-            var unused = key.parser().apply("?");
+            var _ = key.parser().apply("?");
             return "";
         } catch (IllegalArgumentException refusal) {
             return String.valueOf(refusal.getMessage());

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.founding;
 
-import dev.muster.reserved.FeatureLevels;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +8,7 @@ import dev.muster.core.Limits;
 import dev.muster.internal.v1.IdentifyRequest;
 import dev.muster.internal.v1.IdentifyResponse;
 import dev.muster.internal.v1.JoinRequest;
+import dev.muster.reserved.FeatureLevels;
 import dev.muster.server.Hang;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.ReplicaException;

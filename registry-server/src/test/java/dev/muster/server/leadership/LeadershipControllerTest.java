@@ -103,7 +103,7 @@ final class LeadershipControllerTest implements LeadershipController.Raft {
                 new Member("n1", Contact.READY, new Fitness(List.of(), List.of(LOST_QUORUM.label())), 0),
                 new Member("n3", Contact.ANSWERS, Fitness.FIT, 0));
 
-        var unused = controller.handOver(SHUTDOWN, "", node -> true);
+        var _ = controller.handOver(SHUTDOWN, "", node -> true);
 
         assertThat(actions).containsExactly("transfer to [n1, n3]");
     }
@@ -112,7 +112,7 @@ final class LeadershipControllerTest implements LeadershipController.Raft {
     void shutdownPrefersAMemberThatOnlyAnswersToAReadyOneThatWouldRejectWrites() {
         others = List.of(unfit("n1", LOW_DISK_SPACE.label()), new Member("n3", Contact.ANSWERS, Fitness.FIT, 0));
 
-        var unused = controller.handOver(SHUTDOWN, "", node -> true);
+        var _ = controller.handOver(SHUTDOWN, "", node -> true);
 
         assertThat(actions).containsExactly("transfer to [n3, n1]");
     }
@@ -209,7 +209,7 @@ final class LeadershipControllerTest implements LeadershipController.Raft {
         others = List.of(unfit("n1", FAILED_SELF_CHECK.label()), new Member("n3", Contact.SILENT, Fitness.FIT, 0));
         actions.clear();
 
-        var unused = controller.handOver(SHUTDOWN, "", node -> true);
+        var _ = controller.handOver(SHUTDOWN, "", node -> true);
         controller.stepDown(LOST_QUORUM, "no majority");
         assertThat(controller.abstains()).isFalse();
         controller.stepDown(DAMAGED_LOG, "entry 5");

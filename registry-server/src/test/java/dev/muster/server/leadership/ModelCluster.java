@@ -193,7 +193,7 @@ final class ModelCluster {
             }
             obeyed.add(fault);
             String worst = names(node -> true).stream().findFirst().orElse("");
-            var unused = controller.handOver(
+            var _ = controller.handOver(
                     fault.reason, "", node -> fault.reason != StepDownReason.OPERATOR || node.equals(worst));
         }
 

@@ -70,7 +70,7 @@ final class KeepAlivesTest {
     void whatArrivesWithinTheWindowSharesOneBarrier() {
         long lease = Replicas.granted(replica, TTL);
         for (int i = 0; i < 100; i++) {
-            var unused = keepAlives.renew(List.of(lease));
+            var _ = keepAlives.renew(List.of(lease));
             loop.advance(Duration.ofNanos(100_000));
         }
         loop.advance(WINDOW);

@@ -40,7 +40,7 @@ final class WaitersTest extends LockFixture {
     @Test
     void grantIsSubmittedTogetherWithTheRelease() {
         AcquireLockResponse ann = hold("ann");
-        var unused = acquire("bob");
+        var _ = acquire("bob");
         replica.submitted().clear();
         replica.answerNextSubmit(new CompletableFuture<>());
 
@@ -205,7 +205,7 @@ final class WaitersTest extends LockFixture {
     @Test
     void listHasWaitersTimesAndLocksThatWereTakenAwayInPages() {
         hold("ann");
-        var unused = acquire("bob");
+        var _ = acquire("bob");
         done(acquire(request("cy").setName("other")));
         done(acquire(request("dee").setName("secret")));
         revoke(false);
@@ -251,7 +251,7 @@ final class WaitersTest extends LockFixture {
     void waitingCallsAreBounded() {
         var request = request("ann").build();
         for (int i = 0; i < LockTable.MAX_WAITING_CALLS - 1; i++) {
-            var unused = table.acquire(request, CALLER);
+            var _ = table.acquire(request, CALLER);
         }
         var last = table.acquire(request, CALLER);
 

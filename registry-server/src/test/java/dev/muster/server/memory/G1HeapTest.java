@@ -73,7 +73,7 @@ class G1HeapTest {
 
         private static void trim(G1Heap heap) {
             FakeEventLoop loop = new FakeEventLoop();
-            var unused = new HeapTrimmer(heap, loop);
+            var _ = new HeapTrimmer(heap, loop);
             byte[][] objects = new byte[200_000][];
             for (int i = 0; i < 2 * objects.length; i++) {
                 objects[i % objects.length] = new byte[1000];

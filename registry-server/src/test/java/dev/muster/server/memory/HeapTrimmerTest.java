@@ -17,7 +17,7 @@ class HeapTrimmerTest {
 
     @BeforeEach
     void start() {
-        var unused = new HeapTrimmer(heap, loop);
+        var _ = new HeapTrimmer(heap, loop);
     }
 
     @AfterEach

@@ -211,18 +211,16 @@ final class MemoryTest {
 
     @Test
     void kindsAddUpToTheUse() {
-            register("web", 3);
-            state = apply(
-                    state,
-                    Command.newBuilder()
-                            .setRequestKey("key")
-                            .setGrantLease(GrantLeaseRequest.newBuilder().setTtlMillis(9000)));
+        register("web", 3);
+        state = apply(
+                state,
+                Command.newBuilder()
+                        .setRequestKey("key")
+                        .setGrantLease(GrantLeaseRequest.newBuilder().setTtlMillis(9000)));
 
-            assertThat(state.results().size()).isOne();
-            assertThat(UseReport.kinds(state).stream()
-                            .mapToLong(KindUse::getBytes)
-                            .sum())
-                    .isEqualTo(state.usedBytes());
+        assertThat(state.results().size()).isOne();
+        assertThat(UseReport.kinds(state).stream().mapToLong(KindUse::getBytes).sum())
+                .isEqualTo(state.usedBytes());
     }
 
     @Test
@@ -299,8 +297,10 @@ final class MemoryTest {
     }
 
     private static RegistryState cluster() {
-        Genesis.Builder genesis =
-                Genesis.newBuilder().setClusterId("a").setFeatureLevel(Limits.FEATURE_LEVEL).setSettings(Limits.defaultSettings());
+        Genesis.Builder genesis = Genesis.newBuilder()
+                .setClusterId("a")
+                .setFeatureLevel(Limits.FEATURE_LEVEL)
+                .setSettings(Limits.defaultSettings());
         return apply(
                 RegistryState.empty(),
                 Command.newBuilder()

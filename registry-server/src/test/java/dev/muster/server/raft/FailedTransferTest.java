@@ -75,7 +75,7 @@ final class FailedTransferTest {
     void writesGoOnAfterATransferToAMemberWithoutAnAppender() throws Exception {
         LogAppender appender = appenderOfTarget();
         appenders().remove(appender);
-        var unused = appender.stopAsync();
+        var _ = appender.stopAsync();
 
         assertThat(failedTransfer(Runnable::run)).contains("NullPointerException");
 

@@ -89,7 +89,7 @@ final class GroupCommitTest {
     @Test
     void whatComesTogetherGoesTogether() {
         commit.open(5);
-        var unused = commit.submitAll(registers(1, 100));
+        var _ = commit.submitAll(registers(1, 100));
         assertThat(appended).hasSize(1);
         assertThat(ids(appended.get(0))).isEqualTo(names(1, 100));
     }
@@ -177,13 +177,13 @@ final class GroupCommitTest {
     @Test
     void anEntryIsNeverTooLarge() {
         commit.open(5);
-        var unused = commit.submitAll(registers(1, 20_000));
+        var _ = commit.submitAll(registers(1, 20_000));
         assertThat(appended.get(0).getContent().size()).isLessThanOrEqualTo(Limits.MAX_ENTRY_BYTES);
         assertThat(commands(appended.get(0))).hasSizeGreaterThan(1_000);
     }
 
     private void submit(int number) {
-        var unused = commit.submit(register(number));
+        var _ = commit.submit(register(number));
     }
 
     private static ReplicaException notLeader() {

@@ -196,7 +196,7 @@ final class PeerAppenderTest {
                 simulated.hasCommitted = true;
                 write(leader, "committed");
                 await().until(() -> simulated.refusedEntries.get() > 0);
-                var unused = leader.transferLeadership(stopped.node());
+                var _ = leader.transferLeadership(stopped.node());
                 await().until(() -> simulated.elections.get() > 0);
             }
         }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft;
 
-import dev.muster.v1.StatusResponse;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 import static org.awaitility.Awaitility.await;
@@ -22,6 +21,7 @@ import dev.muster.v1.Endpoint;
 import dev.muster.v1.Instance;
 import dev.muster.v1.InstanceKey;
 import dev.muster.v1.RegisterRequest;
+import dev.muster.v1.StatusResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;

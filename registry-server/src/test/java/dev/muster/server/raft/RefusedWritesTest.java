@@ -97,7 +97,7 @@ final class RefusedWritesTest {
     /** Asks Ratis directly, so that nothing else of the node knows of the transfer. */
     private void refuseOneWriteDuringATransferOf(Duration timeout) throws Exception {
         RaftServer.Division division = leader.division();
-        var unused = division.getRaftServer()
+        var _ = division.getRaftServer()
                 .transferLeadershipAsync(new TransferLeadershipRequest(
                         ClientId.randomId(),
                         division.getId(),

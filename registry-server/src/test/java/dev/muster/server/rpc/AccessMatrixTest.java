@@ -166,7 +166,7 @@ final class AccessMatrixTest {
                     method,
                     CallOptions.DEFAULT.withDeadlineAfter(Hang.SECONDS, TimeUnit.SECONDS),
                     request(method));
-            var unused = responses.hasNext();
+            var _ = responses.hasNext();
             return false;
         } catch (StatusRuntimeException failure) {
             Optional<Error> error = ErrorStatus.error(failure);

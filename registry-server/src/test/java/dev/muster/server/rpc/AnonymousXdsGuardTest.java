@@ -206,7 +206,7 @@ final class AnonymousXdsGuardTest {
         admin = connect(TlsChannelCredentials.newBuilder()
                 .keyManager(file("admin").toFile(), file("admin-key").toFile()));
         for (String service : List.of("orders", "billing")) {
-            var unused = RegistryGrpc.newBlockingStub(admin).register(Replicas.register(service, "a", 0));
+            var _ = RegistryGrpc.newBlockingStub(admin).register(Replicas.register(service, "a", 0));
         }
         change(ChangeAccessRequest.newBuilder()
                 .setSetRole(AccessRole.newBuilder()
@@ -232,7 +232,7 @@ final class AnonymousXdsGuardTest {
     }
 
     private void change(ChangeAccessRequest.Builder change) {
-        var unused = AccessGrpc.newBlockingStub(admin).change(change.build());
+        var _ = AccessGrpc.newBlockingStub(admin).change(change.build());
     }
 
     private static Metadata token() {
@@ -263,7 +263,7 @@ final class AnonymousXdsGuardTest {
                 .setType(MethodDescriptor.MethodType.UNARY)
                 .setFullMethodName(name)
                 .build();
-        var unused = ClientCalls.blockingUnaryCall(
+        var _ = ClientCalls.blockingUnaryCall(
                 channel,
                 method,
                 CallOptions.DEFAULT.withDeadlineAfter(Hang.SECONDS, TimeUnit.SECONDS),

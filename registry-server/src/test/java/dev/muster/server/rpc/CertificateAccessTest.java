@@ -236,7 +236,7 @@ final class CertificateAccessTest {
     }
 
     private void change(ChangeAccessRequest.Builder change) {
-        var unused = AccessGrpc.newBlockingStub(channel("operator")).change(change.build());
+        var _ = AccessGrpc.newBlockingStub(channel("operator")).change(change.build());
     }
 
     private Channel channel(String name) {

@@ -96,12 +96,12 @@ final class ConnectionCloseObserverTest {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable error) {
-            var unused = context.close();
+            var _ = context.close();
         }
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            var unused = context.close();
+            var _ = context.close();
             closedByClient.complete(origin.isClient());
         }
     }

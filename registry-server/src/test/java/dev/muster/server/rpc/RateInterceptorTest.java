@@ -89,7 +89,7 @@ final class RateInterceptorTest {
     private StatusRuntimeException callUntilRejected() {
         while (true) {
             try {
-                var unused = node.cluster().status(StatusRequest.getDefaultInstance());
+                var _ = node.cluster().status(StatusRequest.getDefaultInstance());
             } catch (StatusRuntimeException rejected) {
                 return rejected;
             }

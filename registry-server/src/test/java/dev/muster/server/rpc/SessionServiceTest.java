@@ -479,7 +479,7 @@ final class SessionServiceTest {
                         .setKey(Replicas.instance("orders", id).getKey());
             }
             assertThat(owner.reply(done + batchSize).hasRegister()).isTrue();
-            var unused = node.registry().batch(removals.build());
+            var _ = node.registry().batch(removals.build());
         }
     }
 
@@ -613,7 +613,7 @@ final class SessionServiceTest {
         await().until(() -> !node.applying.getQueue().isEmpty());
         client.stream.cancel();
         // The answer to a later call on the same connection: the node knows by then that the stream has ended.
-        var unused = node.cluster().status(StatusRequest.getDefaultInstance());
+        var _ = node.cluster().status(StatusRequest.getDefaultInstance());
         slow.countDown();
 
         await().until(() -> node.replica.state().revision() > before

@@ -66,7 +66,7 @@ final class XdsConnectionsTest {
     void stop() {
         channel.shutdownNow();
         server.shutdownNow();
-        var unused = thread.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+        var _ = thread.shutdownGracefully(0, 0, TimeUnit.SECONDS);
     }
 
     @Test

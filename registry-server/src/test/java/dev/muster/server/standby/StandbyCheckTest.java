@@ -257,7 +257,7 @@ final class StandbyCheckTest {
                     new StandbySite(folder.identity(), List.of("b1:7440"), this::identify, address -> status());
             check = new StandbyCheck(folder, MEMBERS, site, succession, loop, log::add);
             running.put(name, this);
-            var unused = check.beforeStart().thenAccept(refusal -> refusal.ifPresentOrElse(this::end, this::serve));
+            var _ = check.beforeStart().thenAccept(refusal -> refusal.ifPresentOrElse(this::end, this::serve));
         }
 
         private void serve() {

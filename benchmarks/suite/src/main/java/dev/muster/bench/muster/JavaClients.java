@@ -92,7 +92,8 @@ public final class JavaClients implements Clients {
         clients = IntStream.range(0, count)
                 .mapToObj(
                         client -> new SessionStreams(failedStreams, () -> renewedNanos.set(client, System.nanoTime())))
-                .<MusterClient>map(observer -> new GrpcClient(options, loop, random.split(), address -> loop.connect(address, tls, observer))
+                .<MusterClient>map(observer -> new GrpcClient(
+                                options, loop, random.split(), address -> loop.connect(address, tls, observer))
                         .withCrashDetection())
                 .toList();
         registrations = new AtomicReferenceArray<>(count);

@@ -59,7 +59,8 @@ final class ClientProcess {
         this.options = options;
         this.host = stage.scheduler.newHost(machine);
         this.loop = new SimulatedLoop(host);
-        ClientInterceptor locks = new QueueRecorder(options.clientName(), stage.scheduler::nanoTime, stage.observations.queueCalls);
+        ClientInterceptor locks =
+                new QueueRecorder(options.clientName(), stage.scheduler::nanoTime, stage.observations.queueCalls);
         this.client = new GrpcClient(
                 options,
                 loop,

@@ -424,8 +424,8 @@ public final class SimulatedReplica implements Replica {
         }
         if (raft.isLeader() && raft.term() == term) {
             TermStart.next(node(), log.genesis(), state()).ifPresentOrElse(next -> submitAtStart(term, next), () -> {
-            scheduler.trace(node(), "leads term " + term);
-            publish(new Leadership(true, term, node(), addressOf(node())));
+                scheduler.trace(node(), "leads term " + term);
+                publish(new Leadership(true, term, node(), addressOf(node())));
             });
         }
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.testing.simulation.client;
 
-import dev.muster.core.Limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.client.Change;
@@ -12,6 +11,7 @@ import dev.muster.client.MusterException.Reason;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.WriteResult;
 import dev.muster.client.internal.GrpcClient;
+import dev.muster.core.Limits;
 import dev.muster.testing.simulation.kernel.Host;
 import dev.muster.testing.simulation.kernel.Scheduler;
 import dev.muster.testing.simulation.network.SimulatedNetwork;

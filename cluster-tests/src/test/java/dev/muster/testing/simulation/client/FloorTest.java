@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.muster.client.Consistency;
 import dev.muster.client.LookupQuery;
 import dev.muster.reserved.FeatureLevels;
+import dev.muster.testing.simulation.kernel.Scheduler;
 import dev.muster.testing.simulation.network.SimulatedNetwork;
 import dev.muster.testing.simulation.node.SimulatedCluster;
 import dev.muster.testing.simulation.node.SimulatedCluster.Member;
 import dev.muster.testing.simulation.node.SimulatedNode;
-import dev.muster.testing.simulation.kernel.Scheduler;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.StatusRequest;
 import java.time.Duration;
@@ -27,8 +27,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("integration")
 final class FloorTest {
     private static final int OLD_LEVEL = 3;
-    private static final List<Member> MEMBERS =
-            Stream.of("n1", "n2", "n3").map(name -> new Member(name, name + ":7400")).toList();
+    private static final List<Member> MEMBERS = Stream.of("n1", "n2", "n3")
+            .map(name -> new Member(name, name + ":7400"))
+            .toList();
 
     private final Scheduler scheduler = new Scheduler(3);
     private final Stage stage = new Stage(scheduler, new SimulatedNetwork(scheduler));
@@ -55,11 +56,13 @@ final class FloorTest {
     void successorOfAKilledLeaderServesAtTheFloor(int level) {
         SimulatedNode killed = awaitLevel(level);
         killed.kill();
-        var lookup = process(MEMBERS.stream().map(Member::address).toList()).client.lookupAsync(LookupQuery.of("web"));
+        var lookup =
+                process(MEMBERS.stream().map(Member::address).toList()).client.lookupAsync(LookupQuery.of("web"));
 
         runUntil(() -> cluster.leader().isPresent());
 
-        assertThat(cluster.leader().orElseThrow().replica().state().featureLevel()).isEqualTo(FeatureLevels.FLOOR);
+        assertThat(cluster.leader().orElseThrow().replica().state().featureLevel())
+                .isEqualTo(FeatureLevels.FLOOR);
         assertThat(within(lookup).instances()).isEmpty();
     }
 
@@ -71,7 +74,8 @@ final class FloorTest {
 
     private Stream<SimulatedNode> elected(int level) {
         return cluster.nodes().stream()
-                .filter(node -> node.replica().isElected() && node.replica().state().featureLevel() == level);
+                .filter(node ->
+                        node.replica().isElected() && node.replica().state().featureLevel() == level);
     }
 
     private ClientProcess process(List<String> endpoints) {

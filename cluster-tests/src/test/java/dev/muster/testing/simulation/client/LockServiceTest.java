@@ -86,8 +86,7 @@ final class LockServiceTest {
 
     private ClientProcess process(String name) {
         List<String> endpoints = MEMBERS.stream().map(Member::address).toList();
-        return new ClientProcess(
-                stage, name, Application.options(name, endpoints, Judge.PATIENT_TIMEOUT, false));
+        return new ClientProcess(stage, name, Application.options(name, endpoints, Judge.PATIENT_TIMEOUT, false));
     }
 
     private static LockState jobs(SimulatedCluster cluster) {

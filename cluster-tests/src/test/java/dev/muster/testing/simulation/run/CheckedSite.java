@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.testing.simulation.run;
 
-import dev.muster.core.Limits;
 import static java.time.Duration.ofMinutes;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,6 +18,7 @@ import dev.muster.config.check.Check;
 import dev.muster.config.check.CheckProblem;
 import dev.muster.config.check.CheckResult;
 import dev.muster.config.check.ServicePatterns;
+import dev.muster.core.Limits;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.name.InstanceName;

@@ -62,9 +62,7 @@ final class MirroredWorlds implements AutoCloseable {
         LogCapture.begin(scheduler);
         network = new SimulatedNetwork(scheduler);
         var _ = network.isolate("gone:7700");
-        places = Stream.of("home", "east", "west")
-                .map(name -> new Place(name))
-                .toList();
+        places = Stream.of("home", "east", "west").map(name -> new Place(name)).toList();
     }
 
     Cut cut(Place one, Place other) {
@@ -121,7 +119,8 @@ final class MirroredWorlds implements AutoCloseable {
 
         private Place(String name) {
             this.name = name;
-            this.world = new World(scheduler, network, World.site(name), Limits.FEATURE_LEVEL, Limits.defaultSettings());
+            this.world =
+                    new World(scheduler, network, World.site(name), Limits.FEATURE_LEVEL, Limits.defaultSettings());
             this.disasters = new Disasters(world);
             world.awaitReady();
             this.operator =

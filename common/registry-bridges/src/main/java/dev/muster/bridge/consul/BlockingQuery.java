@@ -96,7 +96,7 @@ final class BlockingQuery {
                         () -> list.list(view, query, name));
                 response.complete(ConsulBridge.response(json, index, contact));
             } else {
-                var unused = change.copy()
+                var _ = change.copy()
                         .completeOnTimeout(null, left, TimeUnit.NANOSECONDS)
                         .thenRunAsync(() -> check(caller::currentView), renderer)
                         .whenComplete((checked, failure) -> {

@@ -72,7 +72,7 @@ final class AddressSockets {
         bound.values().removeIf(socket -> socket.cause() != null);
         bound.forEach((address, socket) -> {
             if (!current.contains(address)) {
-                var unused = socket.channel().close();
+                var _ = socket.channel().close();
             }
         });
         bound.keySet().retainAll(current);

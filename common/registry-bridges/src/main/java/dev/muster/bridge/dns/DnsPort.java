@@ -107,7 +107,7 @@ public final class DnsPort implements AutoCloseable {
             udp.option(NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT), true);
             thread.submit(addressSockets::update).awaitUninterruptibly();
         }
-        var unused = bind(udp.bind(this.address));
+        var _ = bind(udp.bind(this.address));
     }
 
     /**
@@ -138,7 +138,7 @@ public final class DnsPort implements AutoCloseable {
     /** Closes the port and all connections. */
     @Override
     public void close() {
-        var unused = thread.shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = thread.shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private static String host(InetSocketAddress client) {
@@ -169,13 +169,13 @@ public final class DnsPort implements AutoCloseable {
                 delayed--;
                 send(context, response, client);
             };
-            var unused = context.executor().schedule(late, CUT_OFF_DELAY_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = context.executor().schedule(late, CUT_OFF_DELAY_MILLIS, TimeUnit.MILLISECONDS);
         }
 
         private void send(ChannelHandlerContext context, byte[] response, InetSocketAddress client) {
             // Drop the response if the socket is not writable, so that responses do not pile up. The client retries.
             if (context.channel().isWritable()) {
-                var unused = context.writeAndFlush(new DatagramPacket(Unpooled.wrappedBuffer(response), client));
+                var _ = context.writeAndFlush(new DatagramPacket(Unpooled.wrappedBuffer(response), client));
             }
         }
 
@@ -193,7 +193,7 @@ public final class DnsPort implements AutoCloseable {
         @Override
         protected void initChannel(SocketChannel connection) {
             if (connections >= Math.min(MAX_CONNECTIONS, maxConnections.getAsInt())) {
-                var unused = connection.close();
+                var _ = connection.close();
                 return;
             }
             connections++;
@@ -245,7 +245,7 @@ public final class DnsPort implements AutoCloseable {
             InetSocketAddress server = (InetSocketAddress) context.channel().localAddress();
             Optional<byte[]> response = responder.overTcp(query, host(client), server.getAddress());
             if (response.isEmpty()) {
-                var unused = context.close();
+                var _ = context.close();
                 return;
             }
             context.writeAndFlush(Unpooled.wrappedBuffer(response.get())).addListener(sent -> {
@@ -261,7 +261,7 @@ public final class DnsPort implements AutoCloseable {
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             LOG.debug("a DNS connection was closed", cause);
-            var unused = context.close();
+            var _ = context.close();
         }
     }
 }

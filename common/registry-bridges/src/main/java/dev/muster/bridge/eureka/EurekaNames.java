@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.bridge.eureka;
 
-import dev.muster.reserved.FeatureLevels;
 import dev.muster.core.Limits;
 import dev.muster.core.Rejection;
 import dev.muster.core.validation.Validation;
+import dev.muster.reserved.FeatureLevels;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.UUID;

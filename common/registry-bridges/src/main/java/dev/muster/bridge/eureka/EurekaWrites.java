@@ -163,7 +163,7 @@ final class EurekaWrites {
 
     /** Ends the lease that an instance had. If the call fails, for example because another principal owns the lease, it expires. */
     private void revokeLease(Registered former) {
-        var unused = caller.call(
+        var _ = caller.call(
                 LeasesGrpc.getRevokeMethod(),
                 RevokeLeaseRequest.newBuilder()
                         .setLease(former.record().lease())

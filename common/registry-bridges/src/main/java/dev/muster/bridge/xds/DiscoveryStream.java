@@ -97,7 +97,7 @@ final class DiscoveryStream {
             return false;
         }
         // Counts as a request of the client.
-        var unused = caller.view();
+        var _ = caller.view();
         return true;
     }
 

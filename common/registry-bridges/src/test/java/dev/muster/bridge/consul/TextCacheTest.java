@@ -37,7 +37,7 @@ final class TextCacheTest {
     }
 
     private void get(ConsulQuery query, String name) {
-        var unused = cache.get(
+        var _ = cache.get(
                 new TextCache.Key(ConsulLists.HEALTH, query, name, List.of()), new TextCache.Version(1, 1), () -> {
                     created++;
                     return Body.of("[]");

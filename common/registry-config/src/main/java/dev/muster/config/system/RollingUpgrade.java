@@ -42,7 +42,8 @@ public final class RollingUpgrade {
         }
         return level >= FeatureLevels.FLOOR
                 ? Optional.empty()
-                : Optional.of(level > 0 ? "feature level " + level + " is active" : "no node reports its feature level");
+                : Optional.of(
+                        level > 0 ? "feature level " + level + " is active" : "no node reports its feature level");
     }
 
     private static boolean isRecent(String version) {

@@ -76,8 +76,7 @@ final class UpgradePlan {
                 .flatMap(node -> node.answer().stream())
                 .toList();
         return RollingUpgrade.obstacle(
-                statuses.stream()
-                        .collect(Collectors.toMap(NodeStatus::node, NodeStatus::version, (first, _) -> first)),
+                statuses.stream().collect(Collectors.toMap(NodeStatus::node, NodeStatus::version, (first, _) -> first)),
                 statuses.stream().mapToInt(NodeStatus::featureLevel).max().orElse(0),
                 "add --at-once to 'hosts.sh restart' or 'pods.sh restart'");
     }

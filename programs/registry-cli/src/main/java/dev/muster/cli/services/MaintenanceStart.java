@@ -204,7 +204,8 @@ final class MaintenanceStart {
                 confirm();
             }
             try {
-                return client.maintenance().start(plain.keep(1).mayEmpty(seen.emptied()).confirmed(empties));
+                return client.maintenance()
+                        .start(plain.keep(1).mayEmpty(seen.emptied()).confirmed(empties));
             } catch (MusterException e) {
                 if (e.reason() != Reason.CONFLICT) {
                     throw e;

@@ -67,8 +67,8 @@ record RegisteredKeeper(
                         .count()
                 <= maxServices;
         Stream<ServiceInstance> listed = isComplete ? new CatalogReader(client).instances("") : Stream.of();
-        List<ServiceInstance> units = listed.filter(each ->
-                        each.listing().lease() != 0 && leases.contains(each.listing().lease()))
+        List<ServiceInstance> units = listed.filter(each -> each.listing().lease() != 0
+                        && leases.contains(each.listing().lease()))
                 .toList();
         return Optional.of(new RegisteredKeeper(
                 own.stream()

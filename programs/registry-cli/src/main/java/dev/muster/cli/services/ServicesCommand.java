@@ -267,9 +267,8 @@ public final class ServicesCommand {
     @Command(
             name = "update",
             header = "Changes the status, the weight or the metadata of an instance.",
-            description =
-                    "Values that are not given stay unchanged. A drain, a weight and metadata stay when "
-                            + "the same process registers again; another --status ends the drain.")
+            description = "Values that are not given stay unchanged. A drain, a weight and metadata stay when "
+                    + "the same process registers again; another --status ends the drain.")
     int update(
             @Parameters(paramLabel = "SERVICE/ID", description = "The service and the id of the instance.")
                     InstanceKey key,

@@ -30,8 +30,7 @@ final class UpdateOptions {
     @Option(
             names = "--remove-metadata",
             paramLabel = "KEY",
-            description =
-                    "Removes this entry, also one of muster.*: muster.check removes the check. Can be repeated.")
+            description = "Removes this entry, also one of muster.*: muster.check removes the check. Can be repeated.")
     private String[] removed = {};
 
     /**

@@ -4,8 +4,8 @@ package dev.muster.cli.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.cli.FakeCluster;
-import dev.muster.cli.Shell.Run;
 import dev.muster.cli.Shell;
+import dev.muster.cli.Shell.Run;
 import dev.muster.cli.output.BackupLag;
 import dev.muster.cli.output.RegularBackup;
 import dev.muster.client.NodeAnswer;
@@ -68,7 +68,8 @@ final class UpgradePlanTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.7.0, 6, b runs 0.7.0", "unknown, 6, b runs an unknown release", "0.8.0, 5, feature level 5 is active"})
+    @CsvSource({"0.7.0, 6, b runs 0.7.0", "unknown, 6, b runs an unknown release", "0.8.0, 5, feature level 5 is active"
+    })
     void olderClusterIsNotUpgradedNodeByNode(String version, int level, String cause) {
         nodes.replaceAll(node -> FakeCluster.running(node, "0.8.0", level, 6));
         nodes.set(1, FakeCluster.running(nodes.get(1), version, level, 6));

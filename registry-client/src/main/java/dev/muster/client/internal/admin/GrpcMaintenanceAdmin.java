@@ -79,7 +79,7 @@ public final class GrpcMaintenanceAdmin implements MaintenanceAdmin {
                 .addAllMayEmpty(request.mayEmpty())
                 .build();
         return maintenance(complete(MaintenanceGrpc.getStartMethod(), message, Optional.empty())
-                    .getMaintenance());
+                .getMaintenance());
     }
 
     @Override

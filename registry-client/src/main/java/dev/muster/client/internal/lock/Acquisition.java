@@ -7,8 +7,8 @@ import dev.muster.client.internal.loop.RestartingLoop;
 import dev.muster.client.internal.loop.Resumable;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

@@ -71,6 +71,6 @@ public final class GrpcLockAdmin implements LockAdmin {
                 .setNow(now)
                 .build();
         return Duration.ofMillis(blocking.await(calls.write(LocksGrpc.getRevokeMethod(), request))
-                        .getDelayMillis());
+                .getDelayMillis());
     }
 }

@@ -44,8 +44,7 @@ public final class GrpcLocks implements HomeCluster.Listener {
      *
      * @param contenders gives values that no other call and no other process gets
      */
-    public GrpcLocks(
-            LockContext client, String clientName, Supplier<UUID> contenders) {
+    public GrpcLocks(LockContext client, String clientName, Supplier<UUID> contenders) {
         this.client = client;
         this.clientName = clientName;
         this.contenders = contenders;

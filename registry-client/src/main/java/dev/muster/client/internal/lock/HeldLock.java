@@ -156,8 +156,7 @@ public final class HeldLock implements MusterLock, Resumable {
     // ---- renewing ---------------------------------------------------------------------------------------------------
 
     private void renewAfter(long sentNanos) {
-        long due = sentNanos
-                + Math.min(ttl.toNanos() / RENEWALS, GrantedHold.LONGEST_INTERVAL.toNanos());
+        long due = sentNanos + Math.min(ttl.toNanos() / RENEWALS, GrantedHold.LONGEST_INTERVAL.toNanos());
         nextRenewal = loop.schedule(Duration.ofNanos(Math.max(0, due - loop.nanoTime())), this::renew);
     }
 

@@ -47,8 +47,7 @@ public record LockContext(
      * completes when the registry has answered, or the request timeout has passed. Without an answer, the call is retried in the
      * background as long as {@code useful} returns true.
      */
-    CompletableFuture<Void> release(
-            String lock, LongFunction<CompletableFuture<?>> hedged, BooleanSupplier useful) {
+    CompletableFuture<Void> release(String lock, LongFunction<CompletableFuture<?>> hedged, BooleanSupplier useful) {
         return new LockRelease(loop, requestTimeout, lock, hedged, useful).start();
     }
 }

@@ -13,7 +13,6 @@ import dev.muster.client.MaintenanceScope;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.MusterException.Fate;
-import dev.muster.client.MusterException.Reason;
 import dev.muster.client.internal.FakeNode;
 import dev.muster.client.internal.TestClient;
 import dev.muster.status.ErrorStatus;

@@ -37,19 +37,19 @@ public final class BackgroundTasks implements AutoCloseable {
 
     /** Runs the task repeatedly. Each run starts one interval after the end of the last one. */
     public void repeat(long intervalMillis, String name, Task task) {
-        var unused = periodicThread.scheduleWithFixedDelay(
+        var _ = periodicThread.scheduleWithFixedDelay(
                 () -> runTimed(name, task), intervalMillis, intervalMillis, TimeUnit.MILLISECONDS);
     }
 
     /** Like {@link #repeat}, but the task also runs while the disk hangs: it uses the thread of the leadership changes. It must not block. */
     public void repeatWithoutDisk(long intervalMillis, String name, Runnable task) {
-        var unused = leadershipThread.scheduleWithFixedDelay(
+        var _ = leadershipThread.scheduleWithFixedDelay(
                 () -> guard(name, task::run), intervalMillis, intervalMillis, TimeUnit.MILLISECONDS);
     }
 
     /** Runs a task once after the delay, on the thread of the periodic tasks. */
     public void schedule(long delayMillis, String name, Task task) {
-        var unused = periodicThread.schedule(() -> runTimed(name, task), delayMillis, TimeUnit.MILLISECONDS);
+        var _ = periodicThread.schedule(() -> runTimed(name, task), delayMillis, TimeUnit.MILLISECONDS);
     }
 
     private void runTimed(String name, Task task) {
@@ -69,7 +69,7 @@ public final class BackgroundTasks implements AutoCloseable {
 
     /** Runs a leadership change after the delay. */
     public void scheduleLeadershipChange(long delayMillis, String name, Runnable change) {
-        var unused = leadershipThread.schedule(() -> guard(name, change::run), delayMillis, TimeUnit.MILLISECONDS);
+        var _ = leadershipThread.schedule(() -> guard(name, change::run), delayMillis, TimeUnit.MILLISECONDS);
     }
 
     /** Starts a thread for a task that runs until the replica closes. */

@@ -30,7 +30,8 @@ public final class FloorVoters {
         return activeLevel >= FeatureLevels.FLOOR
                 || view.apply(TIMEOUT)
                         .join()
-                        .filter(answer -> Math.max(answer.getSupportedFeatureLevel(), UNREPORTED_LEVEL) >= FeatureLevels.FLOOR)
+                        .filter(answer ->
+                                Math.max(answer.getSupportedFeatureLevel(), UNREPORTED_LEVEL) >= FeatureLevels.FLOOR)
                         .isPresent();
     }
 }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft.election;
 
-import dev.muster.reserved.FeatureLevels;
 import com.google.common.primitives.Longs;
 import dev.muster.internal.v1.PeerView;
 import dev.muster.internal.v1.PortComplaint;
 import dev.muster.internal.v1.RestartNotice;
+import dev.muster.reserved.FeatureLevels;
 import dev.muster.server.raft.gossip.MemberGossip;
 import dev.muster.server.raft.leader.MemberReplies;
 import dev.muster.server.raft.timeout.CongestionDetector;
@@ -22,10 +22,7 @@ import org.apache.ratis.server.RaftServer;
 
 /** Exchanges with the other members what each of them observes of its leader and its links. Thread-safe. */
 public record PeerObservationExchange(
-        RaftServer.Division division,
-        PeerServer port,
-        MemberGossip pings,
-        MemberReplies members)
+        RaftServer.Division division, PeerServer port, MemberGossip pings, MemberReplies members)
         implements SilentLeaderDetector.Peers {
 
     /**

@@ -140,7 +140,7 @@ public final class MemberGossip implements AutoCloseable {
     }
 
     private CompletableFuture<PingReply> remember(Peer member, long sent, CompletableFuture<PingReply> ping) {
-        var unused = ping.thenAccept(reply -> answers.merge(
+        var _ = ping.thenAccept(reply -> answers.merge(
                 member, new Answer(sent, reply), (known, added) -> sent - known.sent() < 0 ? known : added));
         return ping;
     }
@@ -227,7 +227,7 @@ public final class MemberGossip implements AutoCloseable {
 
     private void tellAll(PingRequestType topic, byte[] content, Duration timeout) {
         for (Peer member : others.get()) {
-            var unused = ports.ask(member.raftAddress(), topic, content, timeout);
+            var _ = ports.ask(member.raftAddress(), topic, content, timeout);
         }
     }
 

@@ -226,7 +226,7 @@ public final class GroupAdmin {
     /** Gives up leadership without a designated successor. Does nothing while an earlier call has not ended. */
     void stepDown() {
         if (isSteppingDown.compareAndSet(false, true)) {
-            var unused = transfer(null, TRANSFER_TIMEOUT_MILLIS).whenComplete((done, failure) -> {
+            var _ = transfer(null, TRANSFER_TIMEOUT_MILLIS).whenComplete((done, failure) -> {
                 isSteppingDown.set(false);
                 if (failure != null) {
                     LOG.warn(

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft.leader;
 
-import java.util.Optional;
 import dev.muster.core.RegistryState;
 import dev.muster.core.apply.CommandResult;
 import dev.muster.internal.v1.Command;
@@ -18,6 +17,7 @@ import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.ReplicaListeners;
 import dev.muster.server.replica.TermStart;
 import dev.muster.v1.Result;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -129,7 +129,7 @@ public final class LeadershipTracker {
     }
 
     private void submit(long term, Command command) {
-        var unused = services.get()
+        var _ = services.get()
                 .groupCommit()
                 .submit(command)
                 .thenApply(CommandResult::parsed)

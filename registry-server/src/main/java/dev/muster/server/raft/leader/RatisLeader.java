@@ -103,7 +103,7 @@ public final class RatisLeader implements LeadershipController.Raft, ReplicaList
     public void stepDown(List<String> abstainers) {
         for (Peer member : members.others()) {
             if (abstainers.contains(member.node())) {
-                var unused = pings.askToAbstain(member, info.getCurrentTerm());
+                var _ = pings.askToAbstain(member, info.getCurrentTerm());
             }
         }
         admin.stepDown();

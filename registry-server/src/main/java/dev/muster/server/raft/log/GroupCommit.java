@@ -147,7 +147,7 @@ public final class GroupCommit implements AutoCloseable {
      */
     public synchronized void probeAfterFailure() {
         if (hasLastEntryFailed && isIdle()) {
-            var unused = enqueue(Command.newBuilder()
+            var _ = enqueue(Command.newBuilder()
                     .setBarrier(Barrier.getDefaultInstance())
                     .build());
             committer.execute(this::appendQueued);
@@ -244,7 +244,7 @@ public final class GroupCommit implements AutoCloseable {
         try {
             batch = batch(entry);
             Batch appended = batch;
-            var unused = log.append(appended).whenComplete((failure, thrown) -> onCompleted(appended, failure, thrown));
+            var _ = log.append(appended).whenComplete((failure, thrown) -> onCompleted(appended, failure, thrown));
         } catch (RuntimeException | Error defect) {
             // The callers of these commands receive the error. Later commands are not affected.
             onCompleted(batch == null ? new Batch(entry.commands(), ByteString.EMPTY) : batch, null, defect);

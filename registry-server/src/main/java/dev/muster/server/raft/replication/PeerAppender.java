@@ -151,7 +151,7 @@ public final class PeerAppender extends LogAppenderBase {
      */
     @Override
     public CompletableFuture<LifeCycle.State> stopAsync() {
-        var unused = super.stopAsync();
+        var _ = super.stopAsync();
         closeLinks();
         return CompletableFuture.completedFuture(LifeCycle.State.CLOSED);
     }

@@ -92,7 +92,8 @@ final class FollowerLog {
             if (log.getFlushIndex() != flushed) {
                 installedIndex = log.getFlushIndex();
             }
-            if (reply.getResult() == InstallSnapshotResult.SUCCESS && chunk.getSnapshotChunk().getDone()) {
+            if (reply.getResult() == InstallSnapshotResult.SUCCESS
+                    && chunk.getSnapshotChunk().getDone()) {
                 installedEntry = TermIndex.valueOf(chunk.getSnapshotChunk().getTermIndex());
             }
             return reply;
@@ -124,7 +125,7 @@ final class FollowerLog {
             throws IOException {
         DivisionInfo info = division.getInfo();
         if (!info.isFollower()) {
-            var unused = appendEntries(
+            var _ = appendEntries(
                     division,
                     AppendEntriesRequestProto.newBuilder()
                             .setServerRequest(header)

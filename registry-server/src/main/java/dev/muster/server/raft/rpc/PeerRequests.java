@@ -133,7 +133,7 @@ public final class PeerRequests implements PeerServer.Handler {
                 : writes.run(() -> log.append(division, adjusted))
                         .thenApply(reply ->
                                 requireDurable(reply, division.getRaftLog().getFlushIndex()));
-        var unused = pendingReply.thenAccept(reply -> {
+        var _ = pendingReply.thenAccept(reply -> {
             recordLeaderContact(request, reply);
             divergence.check(request, reply, division.getRaftLog());
         });

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft.rpc;
 
-import java.util.function.Predicate;
 import dev.muster.server.raft.election.Candidacy;
 import dev.muster.server.raft.election.ElectionTurns;
 import dev.muster.server.raft.election.VoteTally;
@@ -21,6 +20,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -118,7 +118,8 @@ public final class PeerRpc implements RaftServerRpc {
             turns.beforeSending(request);
             failoverTimings.onVoteRequested();
             if (!mayAskForVote.test(receiver(request.getServerRequest()))) {
-                throw new IOException("the member does not report support of the feature level that this node needs to lead");
+                throw new IOException(
+                        "the member does not report support of the feature level that this node needs to lead");
             }
         }
         var reply = call(FrameKind.REQUEST_VOTE, request.getServerRequest(), request, RequestVoteReplyProto.parser());

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft.rpc;
 
-import org.apache.ratis.protocol.RaftPeer;
-import java.util.function.Predicate;
 import dev.muster.server.raft.election.ElectionTurns;
 import dev.muster.server.raft.election.VoteTally;
 import dev.muster.server.raft.log.DamagedEntryPolicy;
@@ -18,7 +16,9 @@ import dev.muster.server.raft.transport.PeerLinkFactory;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
@@ -55,7 +55,7 @@ public final class PeerRpcType implements RpcType {
             DamagedEntryPolicy damagedCopies,
             CommitProgress commits,
             BooleanSupplier abstains,
- Predicate<RaftPeer> mayAskForVote) {}
+            Predicate<RaftPeer> mayAskForVote) {}
 
     public static Parameters parameters(Components components) {
         Parameters parameters = new Parameters();

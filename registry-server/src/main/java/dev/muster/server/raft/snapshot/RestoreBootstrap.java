@@ -2,11 +2,11 @@
 package dev.muster.server.raft.snapshot;
 
 import dev.muster.core.RegistryState;
-import dev.muster.reserved.FeatureLevels;
 import dev.muster.core.snapshot.SnapshotCodec;
 import dev.muster.core.snapshot.SnapshotCodec.Position;
 import dev.muster.core.snapshot.SnapshotCodec.Snapshot;
 import dev.muster.files.DurableFile;
+import dev.muster.reserved.FeatureLevels;
 import dev.muster.server.storage.DataFolder;
 import dev.muster.server.storage.StorageException;
 import dev.muster.server.storage.StorageException.Kind;
@@ -64,7 +64,9 @@ public final class RestoreBootstrap {
 
     /** Raises an old state before its new epoch begins, so that the restore protects its locks and numbers as it does today. */
     private static RegistryState raised(RegistryState state) {
-        return state.featureLevel() < FeatureLevels.FLOOR ? state.toBuilder().featureLevel(FeatureLevels.FLOOR).build() : state;
+        return state.featureLevel() < FeatureLevels.FLOOR
+                ? state.toBuilder().featureLevel(FeatureLevels.FLOOR).build()
+                : state;
     }
 
     private static void write(Snapshot backup, Path draft) throws IOException {

@@ -169,9 +169,9 @@ public final class SnapshotStore implements StateMachineStorage {
         latest = info(file, position);
         for (Path old : newestFirst().stream().skip(MAX_SNAPSHOTS).toList()) {
             // An appender that is still sending the file to a follower fails and starts again with a newer snapshot.
-            Path unused = tmp.resolve(old.getFileName());
-            DurableFile.move(old, unused);
-            DurableFile.deleteInSteps(unused);
+            Path moved = tmp.resolve(old.getFileName());
+            DurableFile.move(old, moved);
+            DurableFile.deleteInSteps(moved);
             // Ratis stores a checksum file for an installed snapshot.
             DurableFile.delete(old.resolveSibling(old.getFileName() + ".md5"));
         }

@@ -79,7 +79,7 @@ public final class SnapshotThrottle {
 
     private void pause(int bytes) throws InterruptedIOException {
         try {
-            var unused = urgent.await(pauseNanos(bytes), TimeUnit.NANOSECONDS);
+            var _ = urgent.await(pauseNanos(bytes), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the node stops");

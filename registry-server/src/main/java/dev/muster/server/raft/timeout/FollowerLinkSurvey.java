@@ -46,7 +46,7 @@ public final class FollowerLinkSurvey {
         // members, including the leader.
         AtomicInteger missing = new AtomicInteger((followers.size() + 2) / 2);
         for (Peer follower : followers) {
-            var unused = largePing.apply(follower).thenRun(() -> {
+            var _ = largePing.apply(follower).thenRun(() -> {
                 if (nanos.getAsLong() - start <= quickNanos && missing.decrementAndGet() == 0) {
                     ownUntil = start + VALID.toNanos();
                     offer.run();

@@ -58,7 +58,7 @@ public final class PeerConnector implements Closeable {
             try (PeerLink link = new PeerLink(address, this, timeoutMillis, timeoutMillis)) {
                 link.replace();
                 // With TLS 1.3, only an answer shows that the other side has accepted the certificate.
-                var unused = link.ping(PingRequestType.HEALTH, new byte[0]);
+                var _ = link.ping(PingRequestType.HEALTH, new byte[0]);
                 link.release();
             }
         }

@@ -117,7 +117,7 @@ public final class PeerLink implements Closeable {
 
     /** Connects unless the link is connected. */
     public void connect() throws IOException {
-        var unused = connected();
+        var _ = connected();
     }
 
     private Connection connected() throws IOException {

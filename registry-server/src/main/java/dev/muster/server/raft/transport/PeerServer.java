@@ -179,7 +179,7 @@ public final class PeerServer implements Closeable {
         } catch (IOException | RuntimeException e) {
             reply = CompletableFuture.failedFuture(e);
         }
-        var unused = reply.whenComplete((message, failure) -> {
+        var _ = reply.whenComplete((message, failure) -> {
             write(connection, request.kind(), message, failure);
             onAnswered.run();
         });

@@ -84,7 +84,7 @@ public final class BackupsService extends BackupsGrpc.BackupsImplBase implements
         try {
             Validation.read(request.getRead());
             CompletableFuture<Void> admitted = reads.admitWithin(request.getRead(), UnaryCallCompleter.timeLeft());
-            var unused = admitted.whenComplete((nothing, failure) -> {
+            var _ = admitted.whenComplete((nothing, failure) -> {
                 if (failure == null) {
                     begin(sender, () -> save(sender));
                 } else {

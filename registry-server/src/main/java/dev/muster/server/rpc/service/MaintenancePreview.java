@@ -39,11 +39,7 @@ final class MaintenancePreview {
     private final Supplier<Multiset<ServiceName>> removedHere;
 
     private MaintenancePreview(RegistryState state, PreviewMaintenanceRequest request) {
-        extent = state.maintenance()
-                .extent(
-                        Scope.of(request.getScope()),
-                        request.getAliasesList(),
-                        true);
+        extent = state.maintenance().extent(Scope.of(request.getScope()), request.getAliasesList(), true);
         headroom = new MinimumServingCheck(state.leases(), state.maintenance(), extent, Math.max(1, request.getKeep()));
         names = new EurekaHostAliases(extent.hosts());
         // Tombstones after this revision count as instances that may be restarting. While any maintenance is running,

@@ -129,7 +129,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
             reached.complete(result);
             return;
         }
-        var unused = replica.awaitRevision(state.revision() + 1).whenComplete((nothing, failure) -> {
+        var _ = replica.awaitRevision(state.revision() + 1).whenComplete((nothing, failure) -> {
             if (failure == null) {
                 awaitSweep(scope, result, reached);
             } else {

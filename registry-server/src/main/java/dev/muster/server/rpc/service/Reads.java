@@ -200,7 +200,7 @@ public final class Reads {
         CompletableFuture<Void> reached = replica.awaitRevision(revision);
         Context.CancellationListener end = ended -> reached.completeExceptionally(new TimeoutException());
         call.addListener(end, Runnable::run);
-        var unused = reached.whenComplete((nothing, failure) -> call.removeListener(end));
+        var _ = reached.whenComplete((nothing, failure) -> call.removeListener(end));
         return reached;
     }
 

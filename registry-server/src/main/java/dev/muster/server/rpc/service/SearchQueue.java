@@ -31,7 +31,7 @@ final class SearchQueue {
     /** Starts the search when it is its turn, unless its call has ended by then. */
     <T> CompletableFuture<T> run(Context call, Supplier<CompletableFuture<T>> search) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        var unused = enter().thenCompose(turn -> call.isCancelled()
+        var _ = enter().thenCompose(turn -> call.isCancelled()
                         ? CompletableFuture.<T>failedFuture(
                                 ReplicaException.of(Reason.REASON_UNAVAILABLE, "the call has ended"))
                         : search.get())

@@ -59,14 +59,14 @@ public final class UnaryCallCompleter {
     public static <T> void untilCancelled(StreamObserver<T> observer, Supplier<CompletableFuture<T>> work) {
         CompletableFuture<T> answer = start(work);
         ((ServerCallStreamObserver<T>) observer).setOnCancelHandler(() -> answer.cancel(false));
-        var unused = answer.whenComplete((value, failure) -> answer(observer, value, failure));
+        var _ = answer.whenComplete((value, failure) -> answer(observer, value, failure));
     }
 
     private <T> void finish(StreamObserver<T> observer, CompletableFuture<T> answer) {
         if (answer.isDone()) {
-            var unused = answer.whenComplete((value, failure) -> answer(observer, value, failure));
+            var _ = answer.whenComplete((value, failure) -> answer(observer, value, failure));
         } else {
-            var unused = answer.whenCompleteAsync((value, failure) -> answer(observer, value, failure), executor);
+            var _ = answer.whenCompleteAsync((value, failure) -> answer(observer, value, failure), executor);
         }
     }
 

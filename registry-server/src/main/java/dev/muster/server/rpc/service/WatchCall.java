@@ -196,7 +196,7 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink {
         greeted = true;
         // Refreshes the age that the lists report. On a node without other watches it is unknown until a read barrier
         // has succeeded.
-        var unused = timeouts.limit(backend.freshness().within(RECENT_MILLIS), FRESHNESS_TIMEOUT)
+        var _ = timeouts.limit(backend.freshness().within(RECENT_MILLIS), FRESHNESS_TIMEOUT)
                 .whenComplete((fresh, unknownAge) -> stream.greet(hello()));
     }
 

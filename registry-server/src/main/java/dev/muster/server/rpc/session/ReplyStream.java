@@ -84,7 +84,7 @@ final class ReplyStream {
     /** Adds the answer to a keep-alive. These answers are sent in the order of their requests. */
     void addInOrder(CompletableFuture<Part> answer) {
         keepAlives.add(answer);
-        var unused = answer.whenComplete((response, failure) -> wake());
+        var _ = answer.whenComplete((response, failure) -> wake());
     }
 
     /** Sends the available replies, then the reason, and ends the stream. Only the first reason counts. */

@@ -4,7 +4,6 @@ package dev.muster.server.rpc.session;
 import dev.muster.core.Rejection;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Stamp;
-import dev.muster.server.replica.Replica;
 import dev.muster.server.rpc.service.ClientWrite;
 import dev.muster.server.rpc.session.SessionOpening.Opened;
 import dev.muster.v1.Request;
@@ -14,14 +13,12 @@ import dev.muster.v1.Request;
  * applies it: the rejection then uses up the sequence number like any other outcome. Immutable, thus thread-safe.
  */
 final class SessionCommands {
-    private final Replica replica;
     private final Opened session;
     private final Stamp stamp;
     private final long ackBelow;
 
     /** {@code ackBelow}: the client has received the replies to all lower sequence numbers. */
-    SessionCommands(Replica replica, Opened session, Stamp stamp, long ackBelow) {
-        this.replica = replica;
+    SessionCommands(Opened session, Stamp stamp, long ackBelow) {
         this.session = session;
         this.stamp = stamp;
         this.ackBelow = ackBelow;

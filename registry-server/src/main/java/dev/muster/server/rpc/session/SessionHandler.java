@@ -183,7 +183,7 @@ public final class SessionHandler implements StreamObserver<ByteString> {
             return;
         }
         unsentNotices.incrementAndGet();
-        var unused = helloSent.thenRun(() -> replies.add(frame -> {
+        var _ = helloSent.thenRun(() -> replies.add(frame -> {
             unsentNotices.decrementAndGet();
             notice.accept(frame);
         }));
@@ -284,7 +284,7 @@ public final class SessionHandler implements StreamObserver<ByteString> {
         // Subscribes to notices before the read barrier, so that each removal of an instance is either counted in the
         // hello or sent as a notice.
         subscribe(first.getHello().getSession());
-        var unused = dependencies
+        var _ = dependencies
                 .platform()
                 .withTimeout(
                         new SessionOpening(dependencies, caller).open(first.getHello()),
@@ -325,7 +325,7 @@ public final class SessionHandler implements StreamObserver<ByteString> {
                 .setSequence(1)
                 .setCloseSession(CloseSessionRequest.getDefaultInstance())
                 .build();
-        var unused = dependencies.replica().submitAll(List.of(commands().of(close)));
+        var _ = dependencies.replica().submitAll(List.of(commands().of(close)));
     }
 
     private void execute(EncodedClientFrame frame) {
@@ -379,7 +379,7 @@ public final class SessionHandler implements StreamObserver<ByteString> {
     }
 
     private SessionCommands commands() {
-        return new SessionCommands(dependencies.replica(), opened(), caller.stamp(), ackBelow);
+        return new SessionCommands(opened(), caller.stamp(), ackBelow);
     }
 
     private static Request parseRequest(ByteString request) {
@@ -426,7 +426,7 @@ public final class SessionHandler implements StreamObserver<ByteString> {
                 .submitAll(writes.stream().map(Write::command).toList());
         for (int i = 0; i < outcomes.size(); i++) {
             long correlation = writes.get(i).correlation();
-            var unused = outcomes.get(i).whenComplete((result, failure) -> {
+            var _ = outcomes.get(i).whenComplete((result, failure) -> {
                 if (result != null) {
                     replies.add(correlation, result);
                 } else {

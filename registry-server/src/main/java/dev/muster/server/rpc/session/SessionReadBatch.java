@@ -109,7 +109,7 @@ final class SessionReadBatch {
     }
 
     private void answer(ReadOptions options, List<Read> sameOptions) {
-        var unused = admit(options).whenComplete((nothing, failure) -> {
+        var _ = admit(options).whenComplete((nothing, failure) -> {
             for (Read read : sameOptions) {
                 if (failure == null) {
                     replies.add(frame -> reply(read, frame));

@@ -15,16 +15,21 @@ final class FloorVotersTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, FeatureLevels.FLOOR - 1})
     void belowTheFloorOnlyAMemberThatReportsSupportIsAsked(int level) {
-        PeerView view = PeerView.newBuilder().setSupportedFeatureLevel(FeatureLevels.FLOOR).build();
+        PeerView view = PeerView.newBuilder()
+                .setSupportedFeatureLevel(FeatureLevels.FLOOR)
+                .build();
 
-        assertThat(FloorVoters.mayAsk(level, _ -> completedFuture(Optional.of(view)))).isTrue();
-        assertThat(FloorVoters.mayAsk(level, _ -> completedFuture(Optional.empty()))).isFalse();
+        assertThat(FloorVoters.mayAsk(level, _ -> completedFuture(Optional.of(view))))
+                .isTrue();
+        assertThat(FloorVoters.mayAsk(level, _ -> completedFuture(Optional.empty())))
+                .isFalse();
     }
 
     @Test
     void anElectionAtTheFloorWaitsForNoView() {
         assertThat(FloorVoters.mayAsk(FeatureLevels.FLOOR, _ -> {
-            throw new AssertionError("a view was requested");
-        })).isTrue();
+                    throw new AssertionError("a view was requested");
+                }))
+                .isTrue();
     }
 }

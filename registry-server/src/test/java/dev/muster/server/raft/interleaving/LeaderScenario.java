@@ -64,7 +64,7 @@ final class LeaderScenario implements Scenario<LeaderScenario.Operation> {
 
     private LeaderScenario(LoneNode node) {
         this.node = node;
-        var unused = node.send(node.messages.handOver(2, TermIndex.valueOf(1, 2)));
+        var _ = node.send(node.messages.handOver(2, TermIndex.valueOf(1, 2)));
         await("both followers have the first command of the term")
                 .pollInterval(Duration.ofMillis(1))
                 .until(() -> node.replica.leadership().leads() && node.n2.log().equals(node.n3.log()));

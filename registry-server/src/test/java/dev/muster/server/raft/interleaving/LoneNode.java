@@ -67,7 +67,8 @@ final class LoneNode {
     LoneNode(Path parent, int number) throws Exception {
         Path folder = parent.resolve("run-" + number);
         root = folder;
-        group = call(() -> RaftGroupFixture.loneFollower(folder, number, this::takePort)).get(Hang.SECONDS, SECONDS);
+        group = call(() -> RaftGroupFixture.loneFollower(folder, number, this::takePort))
+                .get(Hang.SECONDS, SECONDS);
         replica = group.replica(0);
         division = group.division(0);
         messages = new Messages(
@@ -100,7 +101,7 @@ final class LoneNode {
     /** Begins the task on a new thread of the node, and returns its outcome. */
     <T> CompletableFuture<T> begin(Supplier<CompletableFuture<T>> task) {
         return CompletableFuture.completedFuture(task).thenComposeAsync(Supplier::get, beginning -> {
-            var unused = call(Executors.callable(beginning));
+            var _ = call(Executors.callable(beginning));
         });
     }
 
@@ -135,7 +136,7 @@ final class LoneNode {
 
     /** Does what the timer of a follower does when the election timeout ends. */
     void endElectionTimeout() {
-        var unused = call(() -> {
+        var _ = call(() -> {
             Method changeToCandidate = division.getClass().getDeclaredMethod("changeToCandidate", boolean.class);
             changeToCandidate.setAccessible(true);
             synchronized (division) {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft.interleaving;
 
-import dev.muster.server.raft.transport.PingRequestType;
 import dev.muster.internal.v1.PeerView;
 import dev.muster.server.raft.transport.Frame;
 import dev.muster.server.raft.transport.PeerLinkFactory;
 import dev.muster.server.raft.transport.PeerSecurity;
 import dev.muster.server.raft.transport.PeerServer;
+import dev.muster.server.raft.transport.PingRequestType;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -42,7 +42,8 @@ final class ScriptedPeer implements Closeable {
         this.log = new ArrayList<>(log);
         this.port =
                 new PeerServer(PeerLinkFactory.parseAddress(self.getAddress()), PeerSecurity.PLAINTEXT, this::answer);
-        port.answerPings(PingRequestType.VIEW, content -> PeerView.getDefaultInstance().toByteArray());
+        port.answerPings(
+                PingRequestType.VIEW, content -> PeerView.getDefaultInstance().toByteArray());
         port.start();
     }
 

@@ -163,7 +163,7 @@ final class LeaderConfirmationsTest {
     @Test
     void barrierAsksOnlyTheFollowerThatConfirmedFirst() {
         List<RaftPeerId> asked = recordRequests();
-        var unusedFirst = contact.barrier(TERM);
+        var _ = contact.barrier(TERM);
         assertThat(asked).containsExactly(TWO, THREE);
         reply(THREE, request(), AppendResult.SUCCESS, TERM);
         reply(TWO, request(), AppendResult.SUCCESS, TERM);
@@ -176,7 +176,7 @@ final class LeaderConfirmationsTest {
     @Test
     void hangingFollowerDelaysOneRoundOfBarriers() {
         List<RaftPeerId> asked = recordRequests();
-        var unusedFirst = contact.barrier(TERM);
+        var _ = contact.barrier(TERM);
         reply(THREE, request(), AppendResult.SUCCESS, TERM);
         CompletableFuture<Void> delayed = contact.barrier(TERM);
         asked.clear();
@@ -187,7 +187,7 @@ final class LeaderConfirmationsTest {
         assertThat(delayed).isCompleted();
         asked.clear();
 
-        var unusedNext = contact.barrier(TERM);
+        var _ = contact.barrier(TERM);
         assertThat(asked).containsExactly(TWO);
     }
 

@@ -102,7 +102,7 @@ final class PeerRpcTest {
                         DamagedEntryPolicyTest.withoutNode(),
                         new CommitProgress("n1", timeouts, nanos::get),
                         () -> abstains,
- member -> isMemberNew));
+                        member -> isMemberNew));
     }
 
     @AfterEach

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft.snapshot;
 
-import dev.muster.reserved.FeatureLevels;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +12,7 @@ import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Genesis;
 import dev.muster.internal.v1.Stamp;
 import dev.muster.internal.v1.TermStarted;
+import dev.muster.reserved.FeatureLevels;
 import dev.muster.server.raft.config.RaftGroupConfig;
 import dev.muster.server.replica.StateAtLogPosition;
 import dev.muster.server.storage.DataFolder;

@@ -16,7 +16,7 @@ final class SearchQueueTest {
 
     @Test
     void theNextSearchStartsAlsoAfterAFailure() {
-        var unused = queue.run(Context.ROOT, () -> first);
+        var _ = queue.run(Context.ROOT, () -> first);
         CompletableFuture<String> second = search(Context.ROOT);
         assertThat(second).isNotDone();
 
@@ -28,7 +28,7 @@ final class SearchQueueTest {
 
     @Test
     void waitingSearchesAreBoundedAndThoseOfEndedCallsAreSkipped() {
-        var unused = queue.run(Context.ROOT, () -> first);
+        var _ = queue.run(Context.ROOT, () -> first);
         Context.CancellableContext call = Context.ROOT.withCancellation();
         List<CompletableFuture<String>> waiting = Stream.generate(() -> search(call))
                 .limit(SearchQueue.MAX_WAITING)

@@ -283,7 +283,7 @@ final class AgentWrites {
      * later.
      */
     private void revoke(long lease) {
-        var unused = caller.call(
+        var _ = caller.call(
                 LeasesGrpc.getRevokeMethod(),
                 RevokeLeaseRequest.newBuilder().setLease(lease).build());
     }

@@ -62,7 +62,7 @@ final class ConsulFuzzTest implements FuzzTarget {
     private static Instance register(String body) {
         PostedService posted = PostedService.of(ConsulJsonReader.parse(body), "10.0.0.5", "");
         Instance instance = posted.with(posted.firstStatus(), posted.entry());
-        var unused = ConsulTags.of(instance);
+        var _ = ConsulTags.of(instance);
         return instance;
     }
 
