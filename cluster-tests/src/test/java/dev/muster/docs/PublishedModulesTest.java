@@ -15,6 +15,8 @@ final class PublishedModulesTest {
     private static final String BOM = "muster-bom";
     private static final String OWN_DEPENDENCIES =
             "/project/dependencies/dependency[groupId='dev.muster' and not(scope='test')]/artifactId";
+    private static final Set<String> NODE =
+            Set.of("registry-core", "registry-server", "registry-bridges", "registry-memory", "muster-testing");
 
     private final Map<String, Pom> published = Repository.files("/pom.xml").stream()
             .map(Pom::read)
@@ -44,9 +46,10 @@ final class PublishedModulesTest {
     }
 
     @Test
-    void theyAreCompiledForTheJavaOfServices() {
+    void allButThoseOfTheNodeAreCompiledForTheJavaOfServices() {
         assertThat(published.values())
                 .filteredOn(pom -> !pom.values("/project/packaging").contains("pom"))
+                .filteredOn(pom -> !NODE.containsAll(pom.values("/project/artifactId")))
                 .isNotEmpty()
                 .allSatisfy(pom -> assertThat(pom.values("/project/properties/maven.compiler.release"))
                         .as("%s", pom.values("/project/artifactId"))
