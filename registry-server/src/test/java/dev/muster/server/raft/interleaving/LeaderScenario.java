@@ -135,10 +135,11 @@ final class LeaderScenario implements Scenario<LeaderScenario.Operation> {
                 3, NEXT_TERM, last(successor.subList(0, index)), successor.subList(index, index + 1), index - 1));
     }
 
+    /** Does not wait for the answer: Ratis lets the request time out if the leadership ends for another reason meanwhile. */
     private Object resign() throws IOException {
         return node.division
                 .getRaftServer()
-                .transferLeadership(new TransferLeadershipRequest(
+                .transferLeadershipAsync(new TransferLeadershipRequest(
                         ClientId.randomId(), node.division.getId(), node.messages.group(), 0, null, Hang.MILLIS));
     }
 
