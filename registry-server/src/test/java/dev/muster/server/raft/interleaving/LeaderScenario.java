@@ -86,7 +86,7 @@ final class LeaderScenario implements Scenario<LeaderScenario.Operation> {
                     peers().forEach(ScriptedPeer::pauseDisk);
                     return node.send(node.messages.handOver(3, last(successor)));
                 }));
-            case RESIGNATION -> calls.add(node.call(this::resign));
+            case RESIGNATION -> calls.add(node.call(() -> resign().isDone()));
         }
     }
 
@@ -135,8 +135,8 @@ final class LeaderScenario implements Scenario<LeaderScenario.Operation> {
                 3, NEXT_TERM, last(successor.subList(0, index)), successor.subList(index, index + 1), index - 1));
     }
 
-    /** Does not wait for the answer: Ratis lets the request time out if the leadership ends for another reason meanwhile. */
-    private Object resign() throws IOException {
+    /** Nobody waits for the answer: Ratis lets the request time out if the leadership ends for another reason meanwhile. */
+    private CompletableFuture<?> resign() throws IOException {
         return node.division
                 .getRaftServer()
                 .transferLeadershipAsync(new TransferLeadershipRequest(
