@@ -4,6 +4,7 @@ package dev.muster.bridge.consul.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.muster.core.Limits;
 import dev.muster.bridge.RecordingNode;
 import dev.muster.bridge.States;
 import dev.muster.bridge.consul.CheckStatus;
@@ -92,6 +93,7 @@ final class AgentWritesTest {
 
     @Test
     void leaseOfARegistrationIsRevokedOnlyIfItHasCertainlyFailed() {
+        node.leader = node.leader.toBuilder().featureLevel(Limits.FEATURE_LEVEL).build();
         node.failures.put(RegisterRequest.class, Reason.REASON_UNKNOWN_OUTCOME);
         assertThatThrownBy(writes.register(posted(""))::join).hasMessageContaining("UNKNOWN_OUTCOME");
         assertThat(node.sent(RevokeLeaseRequest.class)).isEmpty();
@@ -106,6 +108,7 @@ final class AgentWritesTest {
 
     @Test
     void registrationThatItsClientHasGivenUpWritesNothing() {
+        node.leader = node.leader.toBuilder().featureLevel(Limits.FEATURE_LEVEL).build();
         abandoned = true;
 
         assertThat(writes.register(posted(""))).isCompletedExceptionally();
