@@ -249,8 +249,9 @@ public final class Gate {
     private boolean check() {
         boolean passed = plain.with(REPOSITORY)
                 .succeeds(
-                        "./mvnw --quiet -Papplications,benchmarks,checks --fail-at-end -DskipTests clean install",
-                        List.of());
+                        "./mvnw -Papplications,benchmarks,checks --fail-at-end -DskipTests clean install",
+                        // --quiet would hide the warnings that fail the build.
+                        List.of("-Dorg.slf4j.simpleLogger.defaultLogLevel=warn"));
         built = passed && selection.isGate();
         return passed;
     }

@@ -59,10 +59,10 @@ record TestCase(Level level, Area area, String module, String className, String 
                 level, Area.of(path.group()), path.group(1), path.group(2).replace('/', '.'), method, timed);
     }
 
-    /** The step of a run that has this test. */
+    /** The step of a run that has this test. The integration tests of all areas share one, so that no fork waits at the end of each area. */
     String step() {
         String part = Task.owning(module).map(Task::name).orElse(module.replace('/', '-'));
-        return level + " " + area + " " + part + (timed ? " timed" : "");
+        return level + " " + (level == Level.INTEGRATION ? "" : area + " ") + part + (timed ? " timed" : "");
     }
 
     String id() {

@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** How long the instances and the locks of a killed process last. */
-@Tag("integration")
+@Tag("system")
 @Timed
 @ClusterTest
 final class ExpiryTimesTest {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-@Tag("integration")
+@Tag("system")
 @Timed
 @ClusterTest
 final class MaintenanceTimesTest {
