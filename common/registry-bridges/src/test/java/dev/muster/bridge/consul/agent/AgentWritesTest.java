@@ -4,10 +4,10 @@ package dev.muster.bridge.consul.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.muster.core.Limits;
 import dev.muster.bridge.RecordingNode;
 import dev.muster.bridge.States;
 import dev.muster.bridge.consul.CheckStatus;
+import dev.muster.core.Limits;
 import dev.muster.v1.GrantLeaseRequest;
 import dev.muster.v1.Instance;
 import dev.muster.v1.KeepAliveRequest;
