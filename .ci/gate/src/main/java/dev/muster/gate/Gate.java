@@ -26,12 +26,6 @@ public final class Gate {
     private static final Checkout CHECKOUT = new Checkout(Path.of("").toAbsolutePath());
     private static final Path TARGET = CHECKOUT.root().resolve(".ci/target");
 
-    /** Gives the modules a Maven repository in front of that of the user. */
-    private static final Map<String, String> REPOSITORY = Map.of(
-            "MAVEN_ARGS",
-            "-Dmaven.repo.local=" + WORK + "/repository -Dmaven.repo.local.tail=" + System.getProperty("user.home")
-                    + "/.m2/repository");
-
     private final List<TestCase> tests = CHECKOUT.tests();
     private final Selection selection;
     private final Shell plain;
@@ -139,7 +133,7 @@ public final class Gate {
                             "verify",
                             testsOf(Level.UNIT),
                             () -> plain.succeeds("./mvnw verify " + TestRunner.GO_ON, agent("verify"))
-                                    && (built || build(equipped, profiles))));
+                                    && build(equipped, profiles)));
         }
         if (!built) {
             prepare("build", () -> build(equipped, profiles));
@@ -242,27 +236,25 @@ public final class Gate {
         }
     }
 
-    /**
-     * Builds all modules from clean sources, with the checks. The later steps reuse the classes, so each file is compiled once. A
-     * release run builds again, because its packages need the installed programs.
-     */
+    /** Builds all modules from clean sources, with the checks. The later steps reuse the classes. */
     private boolean check() {
-        boolean passed = plain.with(REPOSITORY)
-                .succeeds(
-                        "./mvnw -Papplications,benchmarks,checks --fail-at-end -DskipTests clean install",
-                        // --quiet would hide the warnings that fail the build.
-                        List.of("-Dorg.slf4j.simpleLogger.defaultLogLevel=warn"));
-        built = passed && selection.isGate();
-        return passed;
+        String maven = "./mvnw -Papplications,benchmarks,checks --fail-at-end -DskipTests -Dassembly.skipAssembly"
+                + " -Dcyclonedx.skip clean package";
+        // --quiet would hide the warnings that fail the build.
+        return plain.succeeds(maven, List.of("-Dorg.slf4j.simpleLogger.defaultLogLevel=warn"));
     }
 
-    /** Returns the variables of {@code .ci/install}, and the repository. */
+    /** Returns the variables of {@code .ci/install}. The modules get a Maven repository in front of that of the user. */
     private static Map<String, String> environment() {
-        Map<String, String> variables = new HashMap<>(REPOSITORY);
+        Map<String, String> variables = new HashMap<>();
         CHECKOUT.read(WORK + "/environment")
                 .lines()
                 .map(line -> line.split("=", 2))
                 .forEach(pair -> variables.put(pair[0], pair[1]));
+        variables.put(
+                "MAVEN_ARGS",
+                "-Dmaven.repo.local=" + WORK + "/repository -Dmaven.repo.local.tail=" + System.getProperty("user.home")
+                        + "/.m2/repository");
         return variables;
     }
 
