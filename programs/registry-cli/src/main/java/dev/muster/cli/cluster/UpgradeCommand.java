@@ -12,6 +12,7 @@ import dev.muster.cli.output.Output;
 import dev.muster.cli.output.UpgradeStep;
 import dev.muster.cli.output.UpgradeView;
 import dev.muster.client.MusterClient;
+import dev.muster.reserved.FeatureLevels;
 import java.time.Instant;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -82,9 +83,11 @@ public final class UpgradeCommand {
                             "feature level " + level + " is active",
                             List.of(Integer.toString(level)),
                             () -> new JsonFields().number("featureLevel", level).toObject());
-            context.output()
-                    .printMessage(
-                            "the restore of an older backup returns to its feature level: " + BackupView.NEW_BACKUP);
+            if (level > FeatureLevels.FLOOR) {
+                context.output()
+                        .printMessage("the restore of an older backup returns to its feature level: "
+                                + BackupView.NEW_BACKUP);
+            }
         });
     }
 }
